@@ -28,8 +28,8 @@ fn wrap_for(prekey: &Prekey) -> Wrapped {
     .expect("every valid prekey can be used")
 }
 
-/// Only the genuine wrapper opens, and older releases hold whatever parses as a wrapper. Prekeys
-/// and encapsulations have exactly one encoding.
+/// Only the genuine wrapper opens, and whatever parses as one is an envelope of a newer version.
+/// Prekeys and encapsulations have exactly one encoding.
 pub(crate) fn run(bytes: &[u8]) {
     if let Some(prekey) = Prekey::from_bytes(bytes) {
         assert_eq!(prekey.as_bytes(), bytes);

@@ -103,7 +103,7 @@ impl AppMessage {
         bytes
     }
 
-    /// Decodes the fields that release 0.1 knows, so files read as a text and a reaction as an empty
+    /// Decodes only the basic fields, so files read as a text and a reaction as an empty
     /// group name. [`Body::decode`](crate::body::Body::decode) tells all kinds apart.
     ///
     /// # Errors

@@ -1,7 +1,7 @@
 //! Decodes the body of a `Sync` envelope into the kind of message that it holds.
 //!
-//! On the wire, every newer kind is disguised for release 0.1: a file offer as a text, which that
-//! release shows, and all others as an empty group name, which it ignores. [`Body::decode`] is the
+//! On the wire, each kind has a fallback for readers that don't know it: a text for a file offer,
+//! and an empty group name, which is ignored, for all others. [`Body::decode`] is the
 //! one place that undoes this. `docs/wire/app-message.md` has the fields.
 
 use crate::app_message::{AppMessage, AppMessageKind};
@@ -97,7 +97,7 @@ impl BodyKind {
         matches!(self, Self::Text(_) | Self::Files(_) | Self::Unknown)
     }
 
-    /// Whether the message is sent beside an empty group name, so that release 0.1 ignores it.
+    /// Whether the message is sent beside an empty group name, which other readers ignore.
     #[must_use]
     pub const fn is_hidden(&self) -> bool {
         !self.is_shown() && !matches!(self, Self::GroupName { .. })

@@ -1,7 +1,7 @@
 //! App messages that are for the receiving program and never shown in a conversation.
 //!
-//! Each is an [app message](crate::app_message) with an empty group name, which release 0.1
-//! ignores, and one more field. `docs/wire/app-message.md` has the bytes.
+//! Each is an [app message](crate::app_message) with an empty group name, which readers
+//! ignore, and one more field. `docs/wire/app-message.md` has the bytes.
 
 use core::fmt;
 
@@ -200,7 +200,7 @@ pub struct DeviceInfo {
     /// Where the hosted relay can be reached from outside its network.
     pub public_address: Option<RelayAddress>,
     /// For each of [`Self::phones`], an id that survives renaming it and pairing it again. Empty
-    /// from release 0.3 or earlier.
+    /// if the sender lists none.
     pub phone_ids: Vec<u64>,
 }
 
@@ -278,7 +278,7 @@ impl MemberAnnouncement {
     }
 }
 
-/// The protocol features that a member supports. Release 0.1 doesn't announce any.
+/// The protocol features that a member supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Capabilities {

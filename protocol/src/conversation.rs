@@ -1,8 +1,8 @@
 //! Replies, reactions, edits, deletions, timers and receipts.
 //!
 //! All are fields of an [app message](crate::app_message). [`Attributes`] accompany a text, which
-//! release 0.1 shows without them. An [`Action`] or a [`ReceiptMessage`] is sent with an empty
-//! group name, so that release 0.1 ignores it. See `docs/wire/conversation.md` for the format.
+//! can be shown without them. An [`Action`] or a [`ReceiptMessage`] is sent with an empty
+//! group name, which other readers ignore. See `docs/wire/conversation.md` for the format.
 
 mod action;
 mod file_notice;
@@ -121,7 +121,7 @@ impl Attributes {
     }
 }
 
-/// Builds a body from `id`, the encoded `fields` and an empty group name. Release 0.1 ignores it.
+/// Builds a body from `id`, the encoded `fields` and an empty group name, which readers ignore.
 #[must_use]
 pub fn hidden_body(id: AppMessageId, fields: &[u8]) -> Vec<u8> {
     const ID_HEADER: [u8; 2] = [0x0a, APP_MESSAGE_ID_BYTES as u8];

@@ -116,7 +116,7 @@ impl HostedRelay {
         }
     }
 
-    /// The addresses besides [`Self::address`], best first. Releases up to 0.3 state none.
+    /// The addresses besides [`Self::address`], best first.
     #[must_use]
     pub fn other_addresses(&self) -> &[HostAddress] {
         &self.other_addresses

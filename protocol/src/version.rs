@@ -31,7 +31,7 @@ pub const PREFIX_ACCEPTED: u8 = 0x01;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Dialect {
-    /// The transport of Sealpost 0.1.
+    /// Sealpost's own transport.
     #[default]
     Sealpost,
     /// The transport that TrueSeal has published.

@@ -125,8 +125,7 @@ pub const LEAVING_WARNING_MS: u64 = 10 * 60 * 1_000;
 /// The longest group name that is accepted from another member, in bytes.
 pub const GROUP_NAME_BYTES_MAX: usize = 256;
 
-/// The greatest version of a group's name that release 0.1 accepts. Later releases add the Unix
-/// time in ms to it.
+/// The greatest version of a group's name is this plus the Unix time in ms.
 pub const GROUP_NAME_VERSION_MAX: u64 = (1 << 53) - 1;
 
 /// How long a relay must be unreachable before other addresses are tried.

@@ -30,7 +30,7 @@ impl From<SessionFault> for RelayInfoError {
 }
 
 /// Asks the relay at `address` whether it is private or full. Returns `None` for a relay without
-/// extensions, such as release 0.1 or TrueSeal's own. Takes a few seconds at most.
+/// extensions, such as TrueSeal's own. Takes a few seconds at most.
 ///
 /// # Errors
 ///

@@ -59,7 +59,7 @@ impl Transfers {
     ///
     /// Messages that are addressed to some devices are left out.
     ///
-    /// The member accepts one history, and only from its admitter. Release 0.1 ignores it.
+    /// The member accepts one history, and only from its admitter.
     ///
     /// # Errors
     ///

@@ -57,7 +57,7 @@ impl FileNotice {
         Self { offer, kind }
     }
 
-    /// Encodes the notice as a message body that earlier releases ignore.
+    /// Encodes the notice as a hidden message's body.
     #[must_use]
     pub fn to_body(&self, id: AppMessageId) -> Vec<u8> {
         let kind = match &self.kind {

@@ -1,6 +1,6 @@
 //! The fields with which members compare their shared state and repair a difference.
 //!
-//! They are appended to a [control message](crate::control_message), where older releases ignore
+//! They are appended to a [control message](crate::control_message), where other readers ignore
 //! them. `docs/wire/repair.md` has the bytes and the rules.
 
 use std::collections::BTreeMap;

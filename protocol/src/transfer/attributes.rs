@@ -1,5 +1,5 @@
 //! What an offer says about its files beyond the listing: permissions, symlinks and what the sender
-//! left out (`docs/wire/folders.md`). Release 0.2 ignores all of it.
+//! left out (`docs/wire/folders.md`).
 
 use prost::Message as _;
 use serde::{Deserialize, Serialize};

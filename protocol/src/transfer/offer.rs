@@ -144,7 +144,7 @@ impl FileOffer {
         body
     }
 
-    /// Encodes the offer as a message body without a fallback text, so release 0.1 ignores it.
+    /// Encodes the offer as a message body without a fallback text, so other readers ignore it.
     #[must_use]
     pub fn to_hidden_body(&self, id: [u8; APP_MESSAGE_ID_BYTES]) -> Vec<u8> {
         let offer = self.encode();

@@ -198,8 +198,8 @@ pub enum JoinProgress {
     Queued,
     /// The request is on its way to the relay.
     Sending,
-    /// The relay has the request; somebody must accept it. An inviting device that is offline,
-    /// has restarted or runs release 0.1 doesn't report that its window has closed.
+    /// The relay has the request; somebody must accept it. An inviting device that is offline
+    /// or has restarted doesn't report that its window has closed.
     OnRelay,
     /// The request was refused for good: by the inviting device if
     /// [`Engine::join_refusal`](crate::group::Engine::join_refusal) gives a reason, else by the

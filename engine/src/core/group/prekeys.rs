@@ -45,7 +45,7 @@ pub type Prekeys = BTreeMap<SigningPublic, Exchange>;
 pub enum Protection {
     /// Messages are wrapped in both directions.
     Protected,
-    /// The two haven't exchanged prekeys yet. Release 0.1 announces nothing, and stays like this.
+    /// The two haven't exchanged prekeys yet. A member that announces nothing stays like this.
     Waiting,
     /// The member's program has no prekeys.
     TooOld,

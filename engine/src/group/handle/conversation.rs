@@ -249,7 +249,7 @@ impl Engine {
             .await?
     }
 
-    /// Gives this device another name in the group. Members with release 0.1 keep the old one.
+    /// Gives this device another name in the group.
     ///
     /// # Errors
     ///

@@ -17,8 +17,8 @@ use crate::core::group::message::Message;
 use crate::core::group::prekeys::Protection;
 
 impl Engine {
-    /// Returns the features that each other member supports. A member without an entry runs release
-    /// 0.1, or its announcement hasn't arrived yet.
+    /// Returns the features that each other member supports. A member has no entry until its
+    /// announcement has arrived.
     ///
     /// # Errors
     ///

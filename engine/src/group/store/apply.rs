@@ -294,8 +294,7 @@ fn store_message(
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
     let body = Body::decode(&message.body);
-    // A message without a serial may be from release 0.1, which sends no lifetime, so it gets the
-    // group's current timer (`?10`).
+    // A message without a serial states no lifetime, so it gets the group's current timer (`?10`).
     let sql = "INSERT INTO message
                    (id, own, author, author_name, app_id, body, sent_at_ms, stored_at_ms, expires_at_ms)
                SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8,

@@ -1,4 +1,4 @@
-//! Fields added to desktop-to-phone messages after release 0.1, whose phone page ignores them.
+//! The optional fields that accompany desktop-to-phone messages.
 
 use serde::{Deserialize, Serialize};
 

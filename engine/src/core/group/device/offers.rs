@@ -118,8 +118,7 @@ impl Device {
 /// Notices about offered files. The store records them, and [`crate::transfer`] acts on them.
 impl Device {
     /// Returns the other members that may understand file notices, and for an addressed `offer` only
-    /// those that have it. Those that have announced nothing come last: they run release 0.1, or
-    /// have been offline since this device joined.
+    /// those that have it. Those that have announced nothing come last: they may never answer.
     pub(crate) fn file_peers(&self, offer: Option<&Addressed>) -> Vec<Member> {
         let (known, mut peers) = (&self.cx.members, self.members());
         peers.retain(|peer| offer.is_none_or(|offer| offer.includes(&peer.keys.signing)));

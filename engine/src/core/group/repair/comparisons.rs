@@ -191,7 +191,7 @@ impl Comparisons {
         now_ms: u64,
     ) -> Option<u32> {
         let member = &to.signing;
-        // Such a member counts as release 0.1, but may only have been off for all that time.
+        // Such a member counts as old, but may only have been off for all that time.
         let is_unheard =
             !cx.members.has_announced(member) && !relays.serves_everywhere(cx, member, now_ms);
         let gets_no_queries = is_unheard || self.is_reported_removed(member);

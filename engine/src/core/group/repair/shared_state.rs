@@ -153,7 +153,7 @@ fn statement_digest(mut statement: RelayStatement) -> u64 {
         parts.push(hosted.key.as_bytes().to_vec());
         parts.push(hosted.since_ms.to_be_bytes().to_vec());
         parts.push(address.unwrap_or_default().into_bytes());
-        // A member that stored the statement under release 0.3 lacks these.
+        // A member that has stored the statement without these must get it again.
         let others = hosted.other_addresses().iter();
         parts.extend(others.map(|other| other.address.to_text().into_bytes()));
         parts.extend(

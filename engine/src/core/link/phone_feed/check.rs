@@ -34,8 +34,8 @@ impl Current {
     }
 }
 
-/// A digest of everything about a message that can change. It is 0 for a message as release 0.1
-/// knew it, so that a phone keeps those that it stored without a tag.
+/// A digest of everything about a message that can change. It is 0 for a complete message without
+/// details, so that a phone keeps those that it stored without a tag.
 #[must_use]
 pub fn tag(message: &Message, files: Option<&Files>, details: &Details) -> u32 {
     let mut details = details.clone();

@@ -167,7 +167,7 @@ fn a_lifetime_counts_from_arrival_and_reaches_no_other_message() {
         Change::ConversationSaved(timer),
         counted(2, Some(5)),
         counted(3, None),
-        Change::MessageStored(text(2, 4, "from release 0.1")),
+        Change::MessageStored(text(2, 4, "without a serial")),
     ];
     store.apply(&changes, None).unwrap();
     assert_eq!(store.next_expiry_ms(), Ok(Some(7_000)));

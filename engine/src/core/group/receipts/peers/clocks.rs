@@ -81,7 +81,7 @@ impl Peers {
         now_ms: u64,
     ) -> bool {
         self.changed.insert(from.signing);
-        // The numbers of a restored older release stay low, but a new confirmation is no replay.
+        // The numbers of a restored member may stay low, but a new confirmation is no replay.
         let is_new = |sequence: &u64| cx.outbox.is_unconfirmed(&from.noise, *sequence);
         if matches!(message, CopyControl::Answer { handled, .. } if handled.iter().any(is_new)) {
             cx.outbox.note_active(&from.noise, now_ms);
@@ -131,7 +131,7 @@ impl Peers {
     }
 
     /// Remembers a copy that this step has removed unconfirmed, and shows it as failed. That isn't
-    /// shown for a member that has announced nothing, because release 0.1 confirms no copy.
+    /// shown for a member that has announced nothing, because it may confirm no copy.
     pub(crate) fn note_undelivered(
         &mut self,
         cx: &mut Context,

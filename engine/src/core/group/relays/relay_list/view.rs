@@ -118,8 +118,7 @@ pub struct GroupRelays {
     pub relays: Vec<GroupRelay>,
     /// The members that use only their configured relay.
     pub old_members: Vec<Member>,
-    /// The members that run release 0.1 or haven't been heard from yet. After 30 days they count as
-    /// old members instead.
+    /// The members that have announced nothing. After 30 days they count as old members instead.
     pub unannounced_members: Vec<Member>,
 }
 
