@@ -17,7 +17,7 @@ use sealpost_engine::core::history::PAGE_ROWS_MAX;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::export::{Export, Scratch, write_text};
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::{AddressedExportExt as _, AddressedMessages};
+use sealpost_engine::internal::AddressedMessages;
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
 use tokio::runtime::Handle;

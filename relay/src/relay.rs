@@ -16,8 +16,8 @@ use std::time::Duration;
 
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::address::{AddressError, RelayAddress};
+use sealpost_protocol::announcement::AnnouncedPorts;
 use sealpost_protocol::announcement::{self, AnnouncedPorts, Announcement};
-use sealpost_protocol::internal::code_relay::announced_ports;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::transfer::TransferId;
 use tokio::task::JoinHandle;
@@ -298,7 +298,11 @@ impl Relay {
     /// That port isn't open, or the announcement can't be published.
     pub fn announce_codes(&self, name: &str) -> Result<(), AnnounceError> {
         let port = self.wormhole_port().ok_or(AnnounceError::NotReachable)?;
-        let announcement = Announcement::new(self.public_key, announced_ports(port), Some(name));
+        let announcement = Announcement::new(
+            self.public_key,
+            AnnouncedPorts::of_code_relay(port),
+            Some(name),
+        );
         let announcement = announcement.map_err(|_| AnnounceError::Refused)?;
         *self.announcer() = Some(Announcer::start(announcement, everywhere(port))?);
         Ok(())

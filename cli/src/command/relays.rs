@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use sealpost_engine::discovery::{Discovery, FoundRelay};
-use sealpost_protocol::internal::code_relay::serves_groups;
 use tokio::time::{Instant, sleep_until};
 
 use crate::arguments::Relays;
@@ -23,7 +22,7 @@ const WAIT_MAX: Duration = Duration::from_secs(365 * 24 * 3_600);
 
 pub(super) async fn run(relays: &Relays, output: Output) -> Result<(), Failure> {
     let wait = relays.wait.map(Duration::from_secs);
-    let Looked { found, is_blocked } = look(wait, |one| serves_groups(&one.relay)).await;
+    let Looked { found, is_blocked } = look(wait, |one| one.relay.serves_groups()).await;
     if found.is_empty() {
         return Err(Failure::new("relays-none", Exit::TimedOut).with("blocked", is_blocked));
     }

@@ -7,7 +7,6 @@ use std::time::Duration;
 use rand_core::OsRng;
 use sealpost_engine::discovery::{self, Discovery, FoundRelay};
 use sealpost_engine::transfer::by_code::Server;
-use sealpost_protocol::internal::code_relay::serves_groups;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::WEB_PORT;
 use sealpost_relay::internal::AnnounceCodesExt as _;
@@ -107,7 +106,7 @@ impl LocalCodeRelay {
         let is_here = own_addresses()
             .iter()
             .any(|own| found.relay.ip() == Some(own.address));
-        (is_here && serves_groups(&found.relay)).then(|| Self {
+        (is_here && found.relay.serves_groups()).then(|| Self {
             server: web.into(),
             name: Some(found.name),
             temporary: None,

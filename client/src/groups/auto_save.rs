@@ -24,8 +24,8 @@ use std::time::Duration;
 
 use sealpost_engine::group::Engine;
 use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::internal::MountPoint;
 use sealpost_engine::internal::tasks::{pause, timeout};
-use sealpost_engine::internal::{MountPoint, SpecialSavesExt as _};
 use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
 use tokio::sync::{Notify, watch};
 
@@ -353,7 +353,7 @@ impl Pass<'_> {
         // The drive may have left since this pass looked at it.
         let drive = self.list.mount_point.clone().unwrap_or_default();
         self.transfers
-            .save_automatically_on(position, destination, drive)
+            .save_automatically(position, destination, drive)
             .await?;
         self.room.claim_in_folder(status.total_bytes);
         self.list.running.insert(position);

@@ -7,7 +7,6 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use sealpost_engine::core::relay_list::RelayKind;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::MemberIssuesExt as _;
 use sealpost_protocol::control_message::{Capabilities, DeviceInfo};
 use sealpost_protocol::internal::addressing::Endpoint;
 use sealpost_protocol::key::{MemberId, NoisePublic};

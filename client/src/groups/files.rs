@@ -14,8 +14,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use sealpost_engine::internal::ForCaller;
 use sealpost_engine::internal::tasks::{idle, timeout};
-use sealpost_engine::internal::{ForCaller, SpecialSavesExt as _};
 use sealpost_engine::profile::{Profile, files_path};
 use sealpost_engine::transfer::{Destination, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;

@@ -12,7 +12,6 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredIssue};
 use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
 use sealpost_engine::group::{Engine, IssueSummary};
-use sealpost_engine::internal::MemberIssuesExt as _;
 use sealpost_protocol::key::MemberId;
 
 use self::members::MemberIssues;

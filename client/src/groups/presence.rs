@@ -9,9 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use sealpost_engine::core::event::Member;
 use sealpost_engine::core::relay_list::{GroupRelay, ListedState, RelayKind};
 use sealpost_engine::core::status::{Connection, Status};
-use sealpost_engine::internal::{
-    BacklogExt as _, FinishedUpload, MemberBacklog, UploadBacklogExt as _,
-};
+use sealpost_engine::internal::{FinishedUpload, MemberBacklog};
 use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::control_message::Capabilities;

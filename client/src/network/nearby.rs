@@ -3,7 +3,6 @@
 //! mDNS queries are sent only while the list is displayed, and only if the settings allow them.
 
 use sealpost_engine::discovery::{FoundRelay, Look, Wish};
-use sealpost_protocol::internal::code_relay::serves_groups;
 use sealpost_protocol::key::NoisePublic;
 
 use crate::context::Context;
@@ -44,7 +43,7 @@ impl RelayList {
     /// `own` is the key of the embedded relay.
     pub(crate) fn view(&self, context: &Context, own: Option<NoisePublic>) -> NetworkView {
         let (discovery, mut found) = (&context.setup.discovery, self.found(context));
-        found.retain(|one| serves_groups(&one.relay));
+        found.retain(|one| one.relay.serves_groups());
         let state = match () {
             () if !context.preferences().find_relays => NetworkState::Blocked,
             () if self.is_idle() => NetworkState::Idle,

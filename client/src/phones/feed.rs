@@ -16,8 +16,8 @@ use sealpost_engine::core::phone_feed::{
     TAIL_MESSAGES_MAX, WaitingRow,
 };
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::AddressedMessages;
 use sealpost_engine::internal::tasks::{idle, pause, sleep};
-use sealpost_engine::internal::{AddressedMessages, offer_notification_status};
 use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, Links, LinksEvent,
 };
@@ -162,7 +162,7 @@ impl Phones {
                 let names = (desktop.as_str(), phone.peer_name.as_str());
                 revised.extend(feed.share(&record, groups, names, language));
                 if let Some(state) = self.notifications_state(&phone.name) {
-                    offer_notification_status(&mut feed.states, &state);
+                    feed.states.offer_notifications(&state);
                 }
             }
         }
@@ -621,7 +621,7 @@ impl Feed {
         annotations.earlier_mailboxes = record.earlier_mailboxes.clone();
         annotations.named_until = record.named_until_ms;
         self.states
-            .offer_annotated_groups(&Annotated::new(groups, annotations));
+            .offer_groups(&Annotated::new(groups, annotations));
         gone
     }
 
@@ -657,10 +657,9 @@ impl Feed {
         if let Some(conversation) = &mut tail.annotations.conversation {
             conversation.revision = *revision.or_insert_with(|| OsRng.next_u32());
         }
-        self.states.offer_annotated_tail(group, &tail);
+        self.states.offer_tail(group, &tail);
         for message in older.iter().map(phone_feed::message) {
-            self.states
-                .note_annotated_change(group, message, annotations);
+            self.states.note_changed(group, message, annotations);
         }
     }
 }

@@ -11,7 +11,7 @@ use std::sync::Weak;
 
 use sealpost_engine::BoxFuture;
 use sealpost_engine::core::message::AppMessageId;
-use sealpost_engine::internal::{AddressedFilesExt as _, SealedFiles, TransferSearchExt as _};
+use sealpost_engine::internal::SealedFiles;
 use sealpost_engine::link::LinkState;
 use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
 use sealpost_protocol::link::feed::{FileState, Files, ThumbnailAnswer};

@@ -25,7 +25,6 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use sealpost_engine::link::{LinkInfo, LinkName, LinkState, Links};
-use sealpost_protocol::internal::notification_status::NotificationStatus;
 use sealpost_protocol::link::feed::{NotificationAnswer, NotificationRequest, PushOutcome};
 use tokio_util::task::AbortOnDropHandle;
 
@@ -143,14 +142,12 @@ impl Phones {
     }
 
     /// The `notifications` state of a phone, or `None` if it has never had a channel.
-    pub(super) fn notifications_state(&self, phone: &LinkName) -> Option<NotificationStatus> {
+    pub(super) fn notifications_state(&self, phone: &LinkName) -> Option<NotificationAnswer> {
         let (view, trouble) = self.notification_status(phone)?;
-        Some(NotificationStatus {
-            state: NotificationAnswer::Notifications {
-                push: view.push,
-                ntfy: view.ntfy.is_some(),
-                trouble,
-            },
+        Some(NotificationAnswer::Notifications {
+            push: view.push,
+            ntfy: view.ntfy.is_some(),
+            trouble,
             push_answer: view.push_answer,
             ntfy_answer: view.ntfy_answer,
             ntfy_topic: view.ntfy,

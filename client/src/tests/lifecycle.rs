@@ -204,7 +204,10 @@ async fn a_removed_device_still_knows_it_after_a_restart() {
         .into_iter()
         .find(|one| one.id.as_str() == phone_id);
     engine
-        .remove(phone_id.expect("it is a member").id)
+        .remove_with(
+            phone_id.expect("it is a member").id,
+            sealpost_engine::core::relay_list::AddedServers::Drop,
+        )
         .await
         .unwrap();
     let Pair {

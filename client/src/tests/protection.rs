@@ -72,7 +72,6 @@ fn each_reason_of_the_engine_has_its_own_state() {
             "unconfirmed",
             Some(7),
         ),
-        (Protection::Off, "off", None),
     ] {
         let view = DeviceProtection::of_member("id".to_owned(), protection);
         assert_eq!((json!(view.state), view.since_ms), (json!(state), since_ms));

@@ -39,7 +39,6 @@ impl DeviceProtection {
             Some(Protection::Unconfirmed { since_ms }) => {
                 (ProtectionState::Unconfirmed, Some(since_ms))
             }
-            Some(Protection::Off) => (ProtectionState::Off, None),
             // This includes a silent member, which `silent_since_ms` tells apart.
             _ => (ProtectionState::Unknown, None),
         };

@@ -7,24 +7,27 @@ use sealpost_client::Mode;
 use sealpost_client::view::{
     AcceptRequest, AddresseeView, DevicesIn, HistoryChoice, Receive, SendMessage, SendMessageTo,
 };
-use sealpost_engine::Engine;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::keys::{GroupKeys, KeyItemName, KeyStore as _};
+use sealpost_engine::{Engine, Protection};
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_testkit::devices::{self, Home};
 use sealpost_testkit::wait::{until, until_async, until_some};
 
 use crate::model::{Addressees, Marker};
+use crate::prekeys::RecordedPrekeys;
 use crate::reading::marker_of;
 use crate::steps::Step;
 use crate::world::World;
 
-/// A member whose mode announces neither prekeys nor addressing. It is always online.
+/// A member that has announced that it lacks addressing. It is always online.
 pub(crate) struct OlderMember {
     device: devices::Device,
     pub(crate) secrets: DeviceSecrets,
+    pub(crate) prekeys: RecordedPrekeys,
     _home: Home,
 }
 
@@ -64,11 +67,11 @@ impl World {
         home.clock = Arc::clone(&self.clock) as _;
         let options = home.options(Some(RelayAddress::parse(&self.relay.address()).unwrap()));
         let (id, item) = (options.profile_id, options.namespace.clone());
-        let engine = Engine::open_with_several_relays(options).await.unwrap();
+        let engine = Engine::open(options).await.unwrap();
         let item = home.keys.load(&KeyItemName::group(&id, &item));
         let keys = GroupKeys::decode(&item.unwrap().unwrap(), &id).unwrap();
+        let prekeys = RecordedPrekeys::start(home.database(), *keys.database_key());
         let device = devices::Device::new(engine.clone());
-        engine.keep_receiving();
 
         let admitter = &self.devices[actor];
         let api = admitter.api();
@@ -90,9 +93,21 @@ impl World {
         let words = || engine.pairing().join?.words;
         until("it shows the words", || words().is_some()).await;
         engine.confirm_words().await.unwrap();
+        until_async("it has exchanged prekeys", async || {
+            let members = engine.protection().await.unwrap();
+            members
+                .values()
+                .all(|state| *state == Protection::Protected)
+        })
+        .await;
+        sealpost_testkit::settle::settle().await;
+        device
+            .announce_without(Capabilities::ADDRESSING | Capabilities::REPAIR)
+            .await;
         self.older = Some(OlderMember {
             device,
             secrets: keys.identities()[0].secrets.clone(),
+            prekeys,
             _home: home,
         });
     }

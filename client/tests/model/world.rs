@@ -187,9 +187,14 @@ impl World {
     fn open_wrapper(&mut self, wrapper: &Wrapper<'_>) -> Vec<u8> {
         // A reload can miss pages that a checkpoint is moving, so it gets a second chance.
         let opened = [false, true, true].into_iter().find_map(|reloads| {
-            self.devices.iter_mut().find_map(|device| {
-                let (recipient, prekeys) =
-                    (device.secrets().keys().noise, device.prekeys.as_mut()?);
+            let devices = self.devices.iter_mut();
+            let devices =
+                devices.filter_map(|one| Some((one.secrets().keys().noise, one.prekeys.as_mut()?)));
+            let older = self
+                .older
+                .as_mut()
+                .map(|one| (one.secrets.keys().noise, &mut one.prekeys));
+            devices.chain(older).find_map(|(recipient, prekeys)| {
                 if reloads {
                     prekeys.reload();
                 }

@@ -8,6 +8,7 @@ use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::limit::PUSH_SESSION_MS;
+use sealpost_protocol::version::Prefix;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 
@@ -53,7 +54,8 @@ impl Session {
 
     /// Opens a Push Session on `stream`, expecting `relay` as the relay's key.
     pub(crate) async fn push_on(mut stream: TcpStream, relay: NoisePublic) -> io::Result<Self> {
-        let (state, hello) = channel::push_start(&relay, &mut OsRng).unwrap();
+        let (state, hello) = channel::push_start(Prefix::SEALPOST, &relay, &mut OsRng).unwrap();
+        let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await?;
         let mut buffer = RecordBuffer::new();
         let reply = read_record(&mut stream, &mut buffer).await?;
@@ -98,7 +100,9 @@ impl Session {
         relay: NoisePublic,
         device: &NoiseSecret,
     ) -> io::Result<Self> {
-        let (state, hello) = channel::receive_start(device, &relay, &mut OsRng).unwrap();
+        let (state, hello) =
+            channel::receive_start(Prefix::SEALPOST, device, &relay, &mut OsRng).unwrap();
+        let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await?;
         let mut buffer = RecordBuffer::new();
         let reply = read_record(&mut stream, &mut buffer).await?;

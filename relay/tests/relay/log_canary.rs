@@ -11,6 +11,7 @@ use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::link::key::{LinkToken, MailboxId};
+use sealpost_protocol::version::Prefix;
 use sealpost_relay::{Hosts, Options, Relay, StartError, SystemClock, WebConfig};
 use sealpost_testkit::{CapturedLog, loopback_config};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -262,7 +263,9 @@ impl Session {
 async fn push_session(relay: &Relay, secrets: &mut Secrets) -> Session {
     let mut buffer = RecordBuffer::new();
     let mut stream = connect(relay.ports().push, secrets).await;
-    let (state, hello) = channel::push_start(&relay.public_key(), &mut OsRng).unwrap();
+    let (state, hello) =
+        channel::push_start(Prefix::SEALPOST, &relay.public_key(), &mut OsRng).unwrap();
+    let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
     stream.write_all(&hello).await.unwrap();
     let reply = read_record(&mut stream, &mut buffer).await;
     let (sealer, opener) = state.handle_reply(&reply).unwrap().split();
@@ -277,7 +280,9 @@ async fn push_session(relay: &Relay, secrets: &mut Secrets) -> Session {
 async fn receive_session(relay: &Relay, device: &NoiseSecret, secrets: &mut Secrets) -> Session {
     let mut buffer = RecordBuffer::new();
     let mut stream = connect(relay.ports().receive, secrets).await;
-    let (state, hello) = channel::receive_start(device, &relay.public_key(), &mut OsRng).unwrap();
+    let (state, hello) =
+        channel::receive_start(Prefix::SEALPOST, device, &relay.public_key(), &mut OsRng).unwrap();
+    let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
     stream.write_all(&hello).await.unwrap();
     let reply = read_record(&mut stream, &mut buffer).await;
     let (channel, finish) = state.handle_reply(&reply).unwrap();

@@ -169,7 +169,7 @@ async fn wrapped_texts_of_any_size_arrive_in_order_after_one_refusal() {
     settle().await;
     let texts = ["first", &"x".repeat(BODY_BYTES_MAX - 200), "last"];
     for text in texts {
-        alice.engine.send_text(text).await.unwrap();
+        alice.engine.send(text_body(text)).await.unwrap();
     }
     settle().await;
     assert_eq!(bob.received(), texts);

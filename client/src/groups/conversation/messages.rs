@@ -5,7 +5,7 @@ use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::{AddressedMessages, MemberIssuesExt as _, WriteBatchExt as _};
+use sealpost_engine::internal::AddressedMessages;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::internal::addressing::Addressing;

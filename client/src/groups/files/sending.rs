@@ -4,7 +4,6 @@
 use std::io;
 use std::path::Path;
 
-use sealpost_engine::internal::AddressedFilesExt as _;
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError, Spool};
 use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::key::MemberId;

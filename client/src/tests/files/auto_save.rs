@@ -357,8 +357,6 @@ async fn download_from_an_earlier_pass_claims_what_it_has_left_in_the_profile() 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn request_creates_no_folder_under_an_empty_mount_point() {
-    use sealpost_engine::internal::SpecialSavesExt as _;
-
     let scene = Scene::new().await;
     let (_, position) = scene.offer(&scene.file("a", 9).0).await;
     let (ben, empty) = (&scene.recipient, scene.data.path().join("usb"));
@@ -366,7 +364,7 @@ async fn request_creates_no_folder_under_an_empty_mount_point() {
     let drive = serde_json::from_value(json!(empty)).unwrap();
     let destination = crate::groups::into_folder(empty.join("photos"));
     let transfers = ben.api().client.groups.transfers(&ben.group).unwrap();
-    let saving = transfers.save_automatically_on(position, destination, drive);
+    let saving = transfers.save_automatically(position, destination, drive);
     assert!(saving.await.is_err());
     assert!(names_in(&empty).is_empty());
 }

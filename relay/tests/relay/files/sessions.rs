@@ -223,7 +223,7 @@ async fn transfers_survive_eviction_but_leave_half_of_the_slots_to_messages() {
             recipient,
             envelope,
         }
-        .encode();
+        .encode(sealpost_protocol::version::Dialect::Sealpost);
         pusher.send(&push).await.unwrap();
         assert_eq!(Frame::decode(&pusher.read().await.unwrap()), Ok(Frame::Ack));
         pushers.push(pusher);

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use rand_core::OsRng;
-use sealpost_protocol::channel::{ExpectPushHello, push_start_with};
+use sealpost_protocol::channel::{ExpectPushHello, push_start};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::version::Prefix;
 use tokio::io::{AsyncWriteExt as _, duplex};
@@ -43,7 +43,7 @@ impl Rig {
 
     fn halves(&self) -> (Incoming<'_>, Outgoing<'_>) {
         let key = NoiseSecret::generate(&mut OsRng);
-        let (_, hello) = push_start_with(Prefix::Extension, &key.public(), &mut OsRng).unwrap();
+        let (_, hello) = push_start(Prefix::Extension, &key.public(), &mut OsRng).unwrap();
         let expect = ExpectPushHello::with_prefix(Prefix::Extension, &key, &mut OsRng).unwrap();
         let (channel, _) = expect.handle_hello(&hello[2..]).unwrap();
         let (sealer, opener) = channel.split();
