@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use rand_core::OsRng;
 use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{Config, Relay, SystemClock};
+use sealpost_relay::{Config, Options, Relay, SystemClock};
 
 /// Starts it on free ports, with its store in `folder`.
 pub async fn start(folder: &Path) -> Relay {
@@ -24,6 +24,6 @@ pub async fn start(folder: &Path) -> Relay {
     config.store.inbox_blobs_max = 1_000_000;
     config.store.inbox_bytes_max = 1 << 40;
     let key = NoiseSecret::generate(&mut OsRng);
-    let relay = Relay::start(config, key, Arc::new(SystemClock));
+    let relay = Relay::start_with(config, Options::default(), key, Arc::new(SystemClock));
     relay.await.unwrap()
 }

@@ -4,8 +4,8 @@
 use std::io::{self, IsTerminal as _, Read};
 use std::path::Path;
 
+use encoding_rs::UTF_8;
 use sealpost_client::{Error, ErrorCode};
-use sealpost_relay::command_line::decode_text;
 use serde_json::Value;
 
 use crate::arguments::TokenSource;
@@ -61,9 +61,8 @@ fn read(source: io::Result<impl Read>) -> Result<String, Failure> {
     source
         .and_then(|source| source.take(FILE_BYTES_MAX).read_to_end(&mut bytes))
         .map_err(|error| Failure::new("token-file", Exit::Input).with_system(&error))?;
-    let text = decode_text(&bytes)
-        .ok()
-        .filter(|text| !text.trim().is_empty());
+    let (text, _, is_malformed) = UTF_8.decode(&bytes);
+    let text = (!is_malformed && !text.trim().is_empty()).then(|| text.into_owned());
     let missing = || Error::new(ErrorCode::AccessTokenInvalid).with_word("kind", "missing");
     Ok(text.ok_or_else(missing)?)
 }

@@ -187,7 +187,7 @@ pub(crate) enum Command {
     /// Print a completion script for a shell.
     Completions {
         /// The shell.
-        shell: sealpost_relay::command_line::Shell,
+        shell: clap_complete::Shell,
     },
     /// Write the man pages into a folder.
     Man {

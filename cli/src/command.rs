@@ -31,7 +31,6 @@ mod wormhole;
 
 use clap::CommandFactory as _;
 use sealpost_client::Mode;
-use sealpost_relay::command_line;
 
 use crate::arguments::{
     Arguments, Command, Group, KeepCommand, KeepTail, Link, LinkList, LinkOutbox, LinkTail, Phone,
@@ -90,12 +89,13 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         Command::Proxy { url } => reach::proxy(cli, url.as_deref()).await,
         Command::Relays(relays) => relays::run(relays, cli.output).await,
         Command::Completions { shell } => {
-            write_out(&command_line::completions(Arguments::command(), *shell))
+            let mut script = Vec::new();
+            clap_complete::generate(*shell, &mut Arguments::command(), "sealpost", &mut script);
+            write_out(&String::from_utf8_lossy(&script))
         }
-        Command::Man { directory } => {
-            command_line::write_man_pages(Arguments::command(), directory)
-                .map_err(|error| Failure::new("man-unwritable", Exit::Data).with_system(&error))
-        }
+        Command::Man { directory } => std::fs::create_dir_all(directory)
+            .and_then(|()| clap_mangen::generate_to(Arguments::command(), directory))
+            .map_err(|error| Failure::new("man-unwritable", Exit::Data).with_system(&error)),
     }
 }
 

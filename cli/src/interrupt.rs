@@ -16,7 +16,7 @@ pub(crate) fn interrupted() -> impl Future<Output = ()> + Unpin {
     tokio::spawn(async {
         watchdog.await;
         tokio::time::sleep(EXIT_TIMEOUT).await;
-        sealpost_relay::process::exit(Exit::Interrupted as u8);
+        signal_hook::low_level::exit(Exit::Interrupted as i32);
     });
     Box::pin(signal())
 }

@@ -18,15 +18,17 @@ mod passphrase;
 mod progress;
 mod question;
 mod report;
+mod terminal_code;
 mod terminal_text;
 #[cfg(test)]
 mod tests;
 mod texts;
+mod usage;
 
 use std::ffi::OsString;
 
-use sealpost_relay::command_line;
-use sealpost_relay::process::{exit, raise_file_limit};
+// The exit handlers of SQLCipher would crash other threads (`docs/design/storage.md#exiting`).
+use signal_hook::low_level::exit;
 use tokio::runtime::Builder;
 
 use crate::arguments::{Arguments, Command, Global};
@@ -37,12 +39,13 @@ use crate::terminal_text::one_line;
 
 fn main() -> ! {
     let typed: Vec<OsString> = std::env::args_os().collect();
-    let Arguments { global, command } = match command_line::parse(&typed) {
+    let Arguments { global, command } = match usage::parse(&typed) {
         Ok(arguments) => arguments,
         Err(error) => exit(report_usage(&error, &typed)),
     };
     sealpost_client::log::start(global.log_level);
-    raise_file_limit();
+    // macOS starts programs with 256 descriptors, which a few groups and a relay use up.
+    let _ = rlimit::increase_nofile_limit(10_240);
     let output = Output::new(global.json, command.is_listing());
     match run(global, &command, output) {
         Ok(()) => exit(0),
@@ -50,7 +53,7 @@ fn main() -> ! {
         Err(failure) if failure.code == OUTPUT_CLOSED && command.only_prints() => exit(0),
         Err(failure) => {
             output.fail(&failure);
-            exit(failure.exit as u8)
+            exit(failure.exit as i32)
         }
     }
 }
@@ -85,9 +88,9 @@ fn run(global: Global, command: &Command, output: Output) -> Result<(), Failure>
 }
 
 /// Prints what clap says, as an error object if JSON was asked for. Returns the exit code.
-fn report_usage(error: &clap::Error, typed: &[OsString]) -> u8 {
+fn report_usage(error: &clap::Error, typed: &[OsString]) -> i32 {
     if !error.use_stderr() {
-        return command_line::print_usage(error);
+        return usage::print_help(error);
     }
     // The message repeats arguments, which may hold anything.
     let text = error.render().to_string();
@@ -103,5 +106,5 @@ fn report_usage(error: &clap::Error, typed: &[OsString]) -> u8 {
     } else {
         output::print_status(&lines.collect::<Vec<_>>().join("\n"));
     }
-    Exit::Usage as u8
+    Exit::Usage as i32
 }

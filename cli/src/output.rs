@@ -105,7 +105,7 @@ impl Output {
         if self.json || !io::stdout().is_terminal() {
             return Ok(());
         }
-        write_out(&sealpost_relay::terminal_code::draw(text).unwrap_or_default())
+        write_out(&crate::terminal_code::draw(text).unwrap_or_default())
     }
 
     /// Asks a question; the answer comes from the input.

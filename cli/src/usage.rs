@@ -18,7 +18,7 @@ const HELP_ARGUMENTS: [&str; 5] = ["-h", "--help", "help", "-V", "--version"];
 ///
 /// # Errors
 ///
-/// A usage error, or the help or version that was asked for. 
+/// A usage error, or the help or version that was asked for.
 pub(crate) fn parse<T: Parser>(arguments: &[OsString]) -> Result<T, clap::Error> {
     T::try_parse_from(arguments).map_err(|error| {
         let is_help = |argument: &OsString| HELP_ARGUMENTS.iter().any(|help| argument == help);

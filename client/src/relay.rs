@@ -26,12 +26,11 @@ use sealpost_engine::profile::Profile;
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::transfer::TransferId;
-use sealpost_relay::internal::{HoldingsExt as _, InboxUsage};
 use sealpost_relay::key_file::{self, KeyFileError};
 use sealpost_relay::store::Capacity;
 use sealpost_relay::{
-    Config, FilesConfig, MailboxLimits, Numbers, Options, OwnAddress, Relay, StartError,
-    SystemClock, WebConfig, everywhere,
+    Config, FilesConfig, InboxUsage, MailboxLimits, Numbers, Options, OwnAddress, Relay,
+    StartError, SystemClock, WebConfig, everywhere,
 };
 
 pub(crate) use self::busy_ports::IfBusy;

@@ -9,7 +9,7 @@ use std::sync::{Arc, LazyLock};
 use sealpost_protocol::channel::{RecordBuffer, push_start};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::version::Prefix;
-use sealpost_relay::{Clock, Config, Relay, StartError, StoreOpenError};
+use sealpost_relay::{Clock, Config, Options, Relay, StartError, StoreOpenError};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio::runtime::Runtime;
@@ -103,7 +103,13 @@ async fn start(folder: &Path) -> Result<Relay, StartError> {
         ..Config::default()
     };
     config.store.disk_free_bytes_min = 0;
-    Relay::start(config, relay_key(), Arc::new(FixedClock)).await
+    Relay::start_with(
+        config,
+        Options::default(),
+        relay_key(),
+        Arc::new(FixedClock),
+    )
+    .await
 }
 
 struct FixedClock;

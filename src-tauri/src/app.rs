@@ -10,8 +10,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::Context as _;
-use sealpost_relay::process::{exit, raise_file_limit};
 use sha2::{Digest as _, Sha256};
+// The exit handlers of SQLCipher would crash other threads (`docs/design/storage.md#exiting`).
+use signal_hook::low_level::exit;
 use tauri::{AppHandle, DragDropEvent, Manager as _, RunEvent, WindowEvent};
 use tokio::sync::{mpsc, watch};
 
@@ -67,7 +68,8 @@ fn run_in(data_dir: PathBuf, options: Options) -> anyhow::Result<()> {
     if hand_over == HandOver::Done {
         exit(0);
     }
-    raise_file_limit();
+    // macOS starts programs with 256 descriptors, which a few groups and a relay use up.
+    let _ = rlimit::increase_nofile_limit(10_240);
     rendering::prepare();
     #[cfg(target_os = "linux")]
     start_gtk()?;

@@ -243,6 +243,7 @@ impl TestRelay {
             push: 0,
             health: None,
             web: None,
+            transit: None,
         };
         self.start_on(free).await;
     }

@@ -1,5 +1,7 @@
 //! The arguments of the commands that change messages.
 
+use std::time::Duration;
+
 use clap::{Args, ValueEnum};
 
 use super::InGroup;
@@ -68,22 +70,17 @@ impl Lifetime {
         (1, "seconds"),
     ];
 
-    /// Takes any beginning of a unit's name. A number alone is seconds.
+    /// A number alone is seconds.
     fn parse(text: &str) -> Result<Self, &'static str> {
         let text = text.trim().to_lowercase();
         if text == "off" || text == "0" {
             return Ok(Self(None));
         }
-        let unit = text.trim_start_matches(|c: char| c.is_ascii_digit());
-        let count = text
-            .strip_suffix(unit)
-            .and_then(|count| count.parse::<u32>().ok());
-        let mut units = Self::UNITS.iter().rev();
-        let unit = units.find(|(_, name)| name.starts_with(unit.trim()));
-        let (count, (seconds, _)) = count
-            .zip(unit)
-            .ok_or("expected a time such as 30s, 5m, 8h, 1d or 4w, or `off`")?;
-        Ok(Self(Some(count.saturating_mul(*seconds))))
+        let time = text.parse().map(Duration::from_secs);
+        let time = time.or_else(|_| humantime::parse_duration(&text)).ok();
+        let time = time.filter(|time| time.subsec_nanos() == 0);
+        let time = time.ok_or("expected a time such as 30s, 5m, 8h, 1d or 4w, or `off`")?;
+        Ok(Self(Some(time.as_secs().try_into().unwrap_or(u32::MAX))))
     }
 
     /// `seconds` in the largest unit that divides it.
@@ -130,13 +127,15 @@ mod tests {
             ("5 min", 300),
             (" 8H ", 28_800),
             ("1 day", 86_400),
+            ("1h30m", 5_400),
+            ("1.5h", 5_400),
             ("4w", 2_419_200),
             ("99999w", u32::MAX),
         ] {
             assert_eq!(Lifetime::parse(text), Ok(Lifetime(Some(seconds))), "{text}");
         }
         assert_eq!(Lifetime::parse("Off"), Ok(Lifetime(None)));
-        for text in ["", "h", "-1h", "1.5h", "1 month", "1h30m", "５m"] {
+        for text in ["", "h", "-1h", "500ms", "1 fortnight", "５m"] {
             assert!(Lifetime::parse(text).is_err(), "{text}");
         }
     }

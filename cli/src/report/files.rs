@@ -1,5 +1,6 @@
 //! Reports about files.
 
+use bytesize::ByteSize;
 use sealpost_client::view::{
     DeliveryState, FileItem, FilesView, MessageView, TransferState, TransferView, TransferWait,
 };
@@ -159,9 +160,5 @@ pub(crate) fn progress_text(transfer: &TransferView) -> String {
 
 /// With one decimal, like the sizes in a message's text.
 pub(crate) fn size_text(bytes: u64) -> String {
-    let units = [(1_u64 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")];
-    match units.into_iter().find(|(unit, _)| bytes >= *unit) {
-        Some((unit, name)) => format!("{:.1} {name}", bytes as f64 / unit as f64),
-        None => format!("{bytes} B"),
-    }
+    ByteSize(bytes).to_string()
 }

@@ -2,7 +2,7 @@
 
 use zeroize::Zeroizing;
 
-use crate::passphrase::{BACKUP, choose, first_line};
+use crate::passphrase::{BACKUP, LongLine, choose, first_line};
 use crate::question::Question;
 
 #[test]
@@ -38,7 +38,7 @@ fn a_new_passphrase_is_typed_twice() {
 
 #[test]
 fn the_first_line_of_a_file_is_the_passphrase() {
-    let read = |bytes: &[u8]| first_line(bytes).unwrap().to_string();
+    let read = |bytes: &[u8]| first_line(bytes, LongLine::Cut).unwrap().to_string();
     assert_eq!(
         read(b"four plain words\nand a note in Latin-1: \xe9\n"),
         "four plain words"
@@ -49,9 +49,9 @@ fn the_first_line_of_a_file_is_the_passphrase() {
     let utf16 = "\u{feff}a\u{10a}b\r\nnote"
         .encode_utf16()
         .flat_map(u16::to_le_bytes);
-    assert_eq!(read(&utf16.collect::<Vec<_>>()), "\u{feff}a\u{10a}b");
+    assert_eq!(read(&utf16.collect::<Vec<_>>()), "a\u{10a}b");
     assert!(
-        first_line(&b"caf\xe9\n"[..])
+        first_line(&b"caf\xe9\n"[..], LongLine::Cut)
             .unwrap_err()
             .cause()
             .contains("UTF-8")

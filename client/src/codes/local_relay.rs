@@ -9,7 +9,6 @@ use sealpost_engine::discovery::{self, Discovery, FoundRelay};
 use sealpost_engine::transfer::by_code::Server;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::WEB_PORT;
-use sealpost_relay::internal::AnnounceCodesExt as _;
 use sealpost_relay::{
     AccessMode, Config, Options, Relay, StartError, SystemClock, WebConfig, everywhere,
     own_addresses,

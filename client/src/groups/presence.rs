@@ -15,7 +15,7 @@ use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::transfer::TransferId;
-use sealpost_relay::internal::InboxUsage;
+use sealpost_relay::InboxUsage;
 
 use super::device_info::Devices;
 use super::files::{Files, upload_state};

@@ -204,7 +204,7 @@ impl Phones {
         let known = self.state().settings.port;
         let open = |port| {
             let files = Arc::new(ChunkRoutes(self.this.clone()));
-            let opened = relay.open_web_with_files(self.relay.web_config(port), Some(files));
+            let opened = relay.open_web(self.relay.web_config(port), Some(files));
             opened.inspect(|_| self.admit_front_end())
         };
         if known != 0 {

@@ -4,11 +4,12 @@
 //! byte order mark of a file. New secrets use one form. Release 0.1 used the bytes as given, so
 //! opening tries those too.
 
-use sealpost_relay::command_line::without_bom;
 use unicode_normalization::UnicodeNormalization as _;
 use zeroize::Zeroizing;
 
 use crate::error::{Error, ErrorCode};
+
+const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// The fewest characters of a new passphrase.
 const CHARACTERS_MIN: usize = 8;
@@ -32,12 +33,14 @@ pub(crate) fn try_forms<T, E: PartialEq>(
     wrong: E,
     mut open: impl FnMut(&str) -> Result<T, E>,
 ) -> Result<T, E> {
-    let visible = without_bom(passphrase);
+    let visible = passphrase.trim_start_matches(BYTE_ORDER_MARK);
     let (composed, decomposed) = (
         normalize(visible),
         Zeroizing::new(visible.nfd().collect::<String>()),
     );
-    let forms = [composed.as_str(), passphrase, visible, decomposed.as_str()];
+    // Decoding a file removes its mark, which release 0.1 kept as part of the passphrase.
+    let marked = Zeroizing::new(format!("{BYTE_ORDER_MARK}{visible}"));
+    let forms = [composed.as_str(), visible, &decomposed, &marked];
     for (index, form) in forms.iter().enumerate() {
         if !forms[..index].contains(form) {
             match open(form) {
@@ -50,7 +53,12 @@ pub(crate) fn try_forms<T, E: PartialEq>(
 }
 
 fn normalize(passphrase: &str) -> Zeroizing<String> {
-    Zeroizing::new(without_bom(passphrase).nfc().collect())
+    Zeroizing::new(
+        passphrase
+            .trim_start_matches(BYTE_ORDER_MARK)
+            .nfc()
+            .collect(),
+    )
 }
 
 #[cfg(test)]
@@ -81,17 +89,18 @@ mod tests {
     #[test]
     fn old_secret_opens_with_its_raw_bytes() {
         assert!(opens(WITH_BOM, WITH_BOM));
+        assert!(opens(DECOMPOSED, WITH_BOM));
         assert!(opens(COMPOSED, DECOMPOSED));
     }
 
     #[test]
-    fn plain_passphrase_is_tried_once() {
+    fn plain_passphrase_is_tried_without_and_with_a_mark() {
         let mut tries = 0;
         let outcome = try_forms("plain words", (), |_| {
             tries += 1;
             Err::<(), ()>(())
         });
-        assert_eq!((outcome, tries), (Err(()), 1));
+        assert_eq!((outcome, tries), (Err(()), 2));
     }
 
     #[test]

@@ -8,7 +8,7 @@ use std::time::Duration;
 use sealpost_engine::core::status::{ConnectFailure, Connection};
 use sealpost_engine::probe_relay;
 use sealpost_protocol::key::NoisePublic;
-use sealpost_relay::internal::is_free;
+use sealpost_relay::is_free;
 use tokio::time::timeout;
 
 use super::{EmbeddedRelay, Phase};

@@ -187,6 +187,7 @@ impl Proxy {
             receive: open(config.listen_receive.port(), |ports| Some(ports.receive)).await,
             push: open(config.listen_push.port(), |ports| Some(ports.push)).await,
             health: relays[0].ports().health,
+            transit: relays[0].ports().transit,
             web: match &config.web {
                 Some(web) => Some(open(web.listen.port(), |ports| ports.web).await),
                 None => None,

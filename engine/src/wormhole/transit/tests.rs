@@ -86,7 +86,7 @@ async fn relay_carries_a_transfer_only_without_a_direct_connection() {
     );
     let relay = Relay::start_with(config, options, secret, Arc::new(SystemClock));
     let relay = relay.await.unwrap();
-    let endpoint = Endpoint::new("127.0.0.1", relay.open_transit().unwrap().unwrap());
+    let endpoint = Endpoint::new("127.0.0.1", relay.ports().transit.unwrap());
     for (addresses, length) in [(vec![], 0), (vec![], 300_000), (vec![LOOPBACK], 1)] {
         let sender = Transit::open(Role::Sender, key(), endpoint.clone(), &addresses);
         let receiver = Transit::open(Role::Receiver, key(), None, &[LOOPBACK]);

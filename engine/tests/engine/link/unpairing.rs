@@ -202,7 +202,7 @@ async fn a_device_that_slept_knows_that_the_link_is_lost_on_a_relay_of_one_owner
         claims: Claims::Local,
         ..WebConfig::server(listen)
     };
-    relay.running().open_web(door).unwrap();
+    relay.running().open_web(door, None).unwrap();
     let b = pair.homes.1.open(&relay).await;
     until("B has lost it", || state(&b, &pair.on_b) == "lost").await;
     // The key is kept until the user deletes the link.

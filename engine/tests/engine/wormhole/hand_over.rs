@@ -108,7 +108,10 @@ async fn a_relay_that_is_not_reached_is_said_and_tried_again() {
     assert_eq!(out.trouble, Some(LinkFailure::Refused));
     assert_eq!((out.stage, out.code), (Stage::Reaching, None));
     let at = ([127, 0, 0, 1], url.port()).into();
-    relay.running().open_web(WebConfig::server(at)).unwrap();
+    relay
+        .running()
+        .open_web(WebConfig::server(at), None)
+        .unwrap();
     code(&gives).await;
     assert_eq!(gives.status().standing.trouble, None);
 }

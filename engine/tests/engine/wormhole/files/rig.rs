@@ -55,8 +55,8 @@ impl Rig {
         );
         let relay = Relay::start_with(config, options, key, Arc::new(SystemClock));
         let relay = relay.await.unwrap();
-        let transit_port = relay.open_transit().unwrap().unwrap();
-        let web_port = relay.open_web(WebConfig::server(any_port)).unwrap();
+        let transit_port = relay.ports().transit.unwrap();
+        let web_port = relay.open_web(WebConfig::server(any_port), None).unwrap();
         let server = Server::read_typed(&format!("ws://127.0.0.1:{web_port}/v1")).unwrap();
         Self {
             relay,
