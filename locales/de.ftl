@@ -3212,7 +3212,6 @@ page-notify = Benachrichtigungen
     .https = Browser erlauben Benachrichtigungen nur über HTTPS. Lege auf { $desktop } eine HTTPS-Adresse für Handys fest und kopple neu, oder richte dort die App ntfy für dieses Handy ein.
     .home = Auf einem iPhone oder iPad gibt es Benachrichtigungen nur vom Startbildschirm aus. Wähle „Teilen“ und dann „Zum Home-Bildschirm“. Öffne diese Kopie und kopple sie mit einem neuen Code.
     .unsupported = Dieser Browser hat keine Push-Benachrichtigungen; ein iPhone braucht mindestens iOS 16.4. Du kannst stattdessen auf { $desktop } die App ntfy für dieses Handy einrichten.
-    .old = Aktualisiere Sealpost auf { $desktop }, um Benachrichtigungen zu bekommen. Hast du das gerade getan, sind sie ab der nächsten Nachricht verfügbar.
     .groups = Benachrichtigen bei
 page-notify-offer = Bei neuen Nachrichten benachrichtigen?
     .accept = Einschalten

@@ -3204,7 +3204,6 @@ page-notify = Notifications
     .https = Browsers allow notifications only over HTTPS. On { $desktop }, set an HTTPS address for phones and pair again, or set up the ntfy app for this phone.
     .home = On an iPhone or iPad, notifications work only from the home screen. Choose “Share”, then “Add to Home Screen”. Open that copy and pair it with a new code.
     .unsupported = This browser has no push notifications; an iPhone needs iOS 16.4 or later. You can set up the ntfy app for this phone on { $desktop } instead.
-    .old = Update Sealpost on { $desktop } to get notifications. If you just did, they become available with the next message.
     .groups = Notify me about
 page-notify-offer = Get notified of new messages?
     .accept = Turn on

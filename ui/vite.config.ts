@@ -11,7 +11,6 @@ const tests: Record<string, string[]> = {
   phone: ["phone/tests/*.test.ts"],
   // The phone page with a real daemon.
   system: ["phone/tests/system/*.test.ts"],
-  compat: ["phone/tests/system/released_page.ts"],
   screenshots: ["tests/screenshots.ts"],
   bench: ["phone/tests/bench*.ts"],
   keep: ["phone/tests/keep.ts"],
@@ -46,7 +45,7 @@ export default defineConfig(({ command, mode }) => {
       environment: "node",
       env: { TZ: "Europe/Berlin" },
       // What is waited for comes by itself: a limit only says how long a run takes that fails.
-      testTimeout: ["bench", "screenshots", "system", "compat"].includes(mode) ? 300_000 : 120_000,
+      testTimeout: ["bench", "screenshots", "system"].includes(mode) ? 300_000 : 120_000,
       hookTimeout: 120_000,
       expect: { poll: { timeout: 60_000 } },
     },
