@@ -51,6 +51,9 @@
 //!
 //! The crate never logs a name, key, address, persistent id or text, at any level.
 
+#[macro_use(redacted_debug)]
+extern crate sealpost_protocol;
+
 #[macro_use]
 mod macros;
 

@@ -16,7 +16,6 @@ use std::time::Duration;
 
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::address::{AddressError, RelayAddress};
-use sealpost_protocol::announcement::AnnouncedPorts;
 use sealpost_protocol::announcement::{self, AnnouncedPorts, Announcement};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::transfer::TransferId;

@@ -103,7 +103,7 @@ impl Transfer {
     }
 }
 
-redacted_debug!(Transfer: Offer | OfferOfFiles | Received | Refused | Other);
+redacted_debug!(Transfer: Offer, OfferOfFiles, Received, Refused, Other);
 
 /// What the two sides of a pairing by typed code say to each other.
 #[derive(Clone, PartialEq, Eq)]
@@ -154,7 +154,7 @@ impl Invite {
     }
 }
 
-redacted_debug!(Invite: Invitation | Received | Unusable | Other);
+redacted_debug!(Invite: Invitation, Received, Unusable, Other);
 
 #[cfg(test)]
 mod tests {

@@ -61,7 +61,7 @@ impl Lasting {
     }
 }
 
-redacted_debug!(Lasting: Message | Hello | End | Other);
+redacted_debug!(Lasting: Message, Hello, End, Other);
 
 #[cfg(test)]
 mod tests {
