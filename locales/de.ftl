@@ -472,16 +472,16 @@ delete-everywhere-files = Ihre Dateien werden vom Relay gelöscht, ebenso Sealpo
 delete-everywhere-not = Jemand kann sie schon gelesen, kopiert oder gespeichert haben.
 delete-everywhere-done = Für alle gelöscht.
 keepers-edit = { $count ->
-    [one] { $names } hat eine ältere Version von Sealpost und behält den ursprünglichen Text.
-   *[other] { $names } haben eine ältere Version von Sealpost und behalten den ursprünglichen Text.
+    [one] { $names } braucht vielleicht ein Update und behält bis dahin den ursprünglichen Text.
+   *[other] { $names } brauchen vielleicht ein Update und behalten bis dahin den ursprünglichen Text.
 }
 keepers-delete = { $count ->
-    [one] { $names } hat eine ältere Version von Sealpost und behält die Nachricht.
-   *[other] { $names } haben eine ältere Version von Sealpost und behalten die Nachricht.
+    [one] { $names } braucht vielleicht ein Update und behält bis dahin die Nachricht.
+   *[other] { $names } brauchen vielleicht ein Update und behalten bis dahin die Nachricht.
 }
 keepers-timer = { $count ->
-    [one] { $names } hat eine ältere Version von Sealpost und behält alle Nachrichten.
-   *[other] { $names } haben eine ältere Version von Sealpost und behalten alle Nachrichten.
+    [one] { $names } braucht vielleicht ein Update und behält bis dahin alle Nachrichten.
+   *[other] { $names } brauchen vielleicht ein Update und behalten bis dahin alle Nachrichten.
 }
 timer-title = Verschwindende Nachrichten
 timer-off = Aus
@@ -674,8 +674,8 @@ attach-location-shared = { $count ->
 attach-location-kept = Die Datei kann ihren Aufnahmeort enthalten. Videos, manche Raw-Formate und sehr große Fotos behalten ihn.
 attach-location-folder = Dateien darin können ihren Aufnahmeort behalten: Videos, manche Raw-Formate, sehr große Fotos und in Ordnern über 2 GiB alle Fotos.
 attach-outdated = { $count ->
-    [one] { $names } hat vielleicht eine ältere Version von Sealpost, die von Dateien nur die Namen zeigt.
-   *[other] { $names } haben vielleicht eine ältere Version von Sealpost, die von Dateien nur die Namen zeigt.
+    [one] { $names } braucht vielleicht ein Update, um die Dateien zu bekommen.
+   *[other] { $names } brauchen vielleicht ein Update, um die Dateien zu bekommen.
 }
 files-title = Dateien
 files-items = { $count ->
@@ -851,12 +851,12 @@ protection-about = Nachrichten sind immer Ende-zu-Ende-verschlüsselt. Mit Zusat
 protection-waiting = Noch kein Zusatzschutz: wartet auf Schlüssel
     .why = { $device ->
         [phone] Er beginnt, wenn du auf dem Handy die aktuelle Sealpost-Seite öffnest. Falls nicht, lade die Seite neu.
-       *[computer] Er beginnt von selbst, sobald beide Computer Schlüssel ausgetauscht haben. Läuft dort Sealpost 0.1, ist zuerst ein Update nötig.
+       *[computer] Er beginnt von selbst, sobald beide Computer Schlüssel ausgetauscht haben.
     }
 protection-too-old = Kein Zusatzschutz: Update nötig
     .why = { $device ->
         [phone] Das Handy hat eine ältere Sealpost-Seite. Lade sie neu. Wurde es über einen Server gekoppelt, aktualisiere zuerst den Server.
-       *[computer] Auf dem Computer läuft eine ältere Version von Sealpost. Nach dem Update beginnt der Zusatzschutz von selbst.
+       *[computer] Auf dem Computer läuft eine ältere Version von Sealpost. Nachrichten für ihn warten bis zum Update, höchstens 30 Tage.
     }
 protection-unconfirmed = Zusatzschutz verzögert: neuer Schlüssel seit { $date } unbestätigt
     .why = Dieser Computer behält einen alten Schlüssel, bis das Gerät den neuen bestätigt. Dessen letzte Nachrichten sind deshalb noch nicht abgedeckt. Öffne dort Sealpost.
@@ -966,8 +966,8 @@ remove-keep-servers = { $names } weiter benutzen
 remove-stand-in = Die Gruppe hätte sonst kein funktionierendes Relay. Dieses nimmt Verbindungen aus deinem Netz an.
 remove-no-relay = Die Gruppe hat danach kein Relay mehr, das nachweislich funktioniert. Ohne Relay kann sie keine Nachrichten austauschen.
 remove-strands = { $count ->
-    [one] { $names } hat eine ältere Version von Sealpost und verliert die Verbindung. Aktualisiere das Gerät zuerst.
-   *[other] { $names } haben eine ältere Version von Sealpost und verlieren die Verbindung. Aktualisiere die Geräte zuerst.
+    [one] { $names } hat vielleicht eine ältere Version von Sealpost und verliert dann die Verbindung. Aktualisiere das Gerät zuerst.
+   *[other] { $names } haben vielleicht eine ältere Version von Sealpost und verlieren dann die Verbindung. Aktualisiere die Geräte zuerst.
 }
 remove-not-erase = Die Nachrichten, die { $name } hat, behält es. Dort wird nichts gelöscht.
 remove-not-read = Nachrichten, die auf dem Relay schon auf das Gerät warten, kann es noch abholen.
@@ -1101,8 +1101,8 @@ relays-dropped = Wird nicht mehr benutzt
 relays-needs-approval = Braucht deine Freigabe
 relays-added-by = Von { $name } hinzugefügt
 relays-old-members = { $count ->
-    [one] { $names } hat eine ältere Version von Sealpost und benutzt bis zur Aktualisierung nur das ursprüngliche Relay.
-   *[other] { $names } haben eine ältere Version von Sealpost und benutzen bis zur Aktualisierung nur das ursprüngliche Relay.
+    [one] { $names } braucht ein Update und benutzt bis dahin vielleicht nur das ursprüngliche Relay.
+   *[other] { $names } brauchen ein Update und benutzen bis dahin vielleicht nur das ursprüngliche Relay.
 }
 relays-unannounced = { $count ->
     [one] { $names } hat keine Version gemeldet und ist vielleicht zu alt für mehrere Relays.
@@ -2875,6 +2875,9 @@ issues-member-clock = Die Uhren dieses Geräts und von { $name } weichen um etwa
 issues-member-held = Nachrichten für { $name } werden zurückgehalten
     .why = Laut { $reporter } wurde das Gerät entfernt. Dieses Gerät hat das vielleicht verpasst oder wurde aus einer älteren Kopie wiederhergestellt.
     .action = Öffne Sealpost auf { $reporter }, um das abzuschließen. Wenn das nicht hilft, entferne das Gerät, das nicht in die Gruppe gehört.
+issues-member-outdated = { $name } braucht ein Update
+    .why = Dort läuft eine ältere Version von Sealpost, oder das Gerät hat seine Version seit 30 Tagen nicht gemeldet. Nachrichten dorthin warten hier bis zu 30 Tage.
+    .action = Aktualisiere Sealpost auf { $name } und öffne es. Wenn es das Gerät nicht mehr gibt, entferne es aus der Gruppe.
 issues-member-missed = { $name } hat Nachrichten verpasst
     .why = Das Relay konnte sie für das Gerät nicht rechtzeitig annehmen. Sie sind in der Unterhaltung markiert.
     .action = Sende noch einmal, was noch wichtig ist.

@@ -477,16 +477,16 @@ delete-everywhere-files = Its files are deleted from the relay, and so are Sealp
 delete-everywhere-not = Someone may already have read, copied or saved it.
 delete-everywhere-done = Deleted for everyone.
 keepers-edit = { $count ->
-    [one] { $names } runs an older version of Sealpost and will keep the original text.
-   *[other] { $names } run an older version of Sealpost and will keep the original text.
+    [one] { $names } may need an update, and will keep the original text until then.
+   *[other] { $names } may need an update, and will keep the original text until then.
 }
 keepers-delete = { $count ->
-    [one] { $names } runs an older version of Sealpost and will keep the message.
-   *[other] { $names } run an older version of Sealpost and will keep the message.
+    [one] { $names } may need an update, and will keep the message until then.
+   *[other] { $names } may need an update, and will keep the message until then.
 }
 keepers-timer = { $count ->
-    [one] { $names } runs an older version of Sealpost and will keep all messages.
-   *[other] { $names } run an older version of Sealpost and will keep all messages.
+    [one] { $names } may need an update, and will keep all messages until then.
+   *[other] { $names } may need an update, and will keep all messages until then.
 }
 timer-title = Disappearing messages
 timer-off = Off
@@ -670,8 +670,8 @@ attach-location-shared = { $count ->
 attach-location-kept = It may record where it was taken. Videos, some raw formats and very large photos keep their location.
 attach-location-folder = Files in it may keep their location: videos, some raw formats, very large photos, and all photos if the folder is above 2 GiB.
 attach-outdated = { $count ->
-    [one] { $names } may have an older version of Sealpost, which shows only the names of files.
-   *[other] { $names } may have an older version of Sealpost, which shows only the names of files.
+    [one] { $names } may need an update to get the files.
+   *[other] { $names } may need an update to get the files.
 }
 files-title = Files
 files-items = { $count ->
@@ -847,12 +847,12 @@ protection-about = Messages are always end-to-end encrypted. With extra protecti
 protection-waiting = No extra protection yet: waiting for keys
     .why = { $device ->
         [phone] It starts when you open the current Sealpost page on the phone. If it doesn’t, reload the page.
-       *[computer] It starts by itself once both computers have exchanged keys. If that one runs Sealpost 0.1, it needs an update first.
+       *[computer] It starts by itself once both computers have exchanged keys.
     }
 protection-too-old = No extra protection: needs an update
     .why = { $device ->
         [phone] The phone has an older Sealpost page. Reload it. If the phone was paired through a server, update that server first.
-       *[computer] That computer runs an older version of Sealpost. Extra protection starts by itself after the update.
+       *[computer] That computer runs an older version of Sealpost. Messages for it wait until it is updated, for up to 30 days.
     }
 protection-unconfirmed = Extra protection delayed: new key unconfirmed since { $date }
     .why = This computer keeps an old key until that device confirms the new one, so its latest messages aren’t covered yet. Open Sealpost there.
@@ -962,8 +962,8 @@ remove-keep-servers = Keep using { $names }
 remove-stand-in = The group would have no other working relay. This one accepts connections from your network.
 remove-no-relay = The group will have no relay left that is known to work. Without one, no messages can be exchanged.
 remove-strands = { $count ->
-    [one] { $names } runs an older version of Sealpost and will be cut off. Update it first.
-   *[other] { $names } run an older version of Sealpost and will be cut off. Update them first.
+    [one] { $names } may run an older version of Sealpost and be cut off. Update it first.
+   *[other] { $names } may run an older version of Sealpost and be cut off. Update them first.
 }
 remove-not-erase = { $name } keeps the messages it already has. Nothing is deleted there.
 remove-not-read = It may still download messages that are already waiting for it on the relay.
@@ -1096,8 +1096,8 @@ relays-dropped = No longer used
 relays-needs-approval = Needs your approval
 relays-added-by = Added by { $name }
 relays-old-members = { $count ->
-    [one] { $names } runs an older version of Sealpost and uses only its original relay until it’s updated.
-   *[other] { $names } run an older version of Sealpost and use only their original relay until they’re updated.
+    [one] { $names } needs an update, and may use only its original relay until then.
+   *[other] { $names } need an update, and may use only their original relay until then.
 }
 relays-unannounced = { $count ->
     [one] { $names } hasn’t reported its version, and may be too old to use several relays.
@@ -2867,6 +2867,9 @@ issues-member-clock = The clocks of this device and { $name } differ by about { 
 issues-member-held = Messages for { $name } are on hold
     .why = { $reporter } says that it was removed. This device may have missed that, or been restored from an older copy.
     .action = Open Sealpost on { $reporter } to finish this. If that doesn’t help, remove the one that doesn’t belong in the group.
+issues-member-outdated = { $name } needs an update
+    .why = It runs an older version of Sealpost, or hasn’t reported its version for 30 days. Messages for it wait here for up to 30 days.
+    .action = Update Sealpost on { $name } and open it. If that device is gone, remove it from the group.
 issues-member-missed = { $name } has missed messages
     .why = The relay couldn’t take them for that device in time. They are marked in the conversation.
     .action = Send again what still matters.

@@ -20,3 +20,8 @@ pub mod syncs;
 #[cfg(feature = "system")]
 pub mod timing;
 pub mod wormhole;
+
+/// Returns the operating system's generator of random numbers, which panics if the system fails.
+pub const fn system_rng() -> impl rand_core::CryptoRng {
+    rand_core::UnwrapErr(getrandom::SysRng)
+}

@@ -20,9 +20,10 @@ mod watching;
 use std::io::Write as _;
 use std::time::{Duration, Instant};
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use tokio::task::JoinSet;
 
+use crate::system_rng;
 use self::etcd::Etcd;
 use self::relay::Relay;
 use crate::figures::{Cell, column, ratio, spread};
@@ -96,7 +97,7 @@ async fn compare(knobs: &Knobs) -> anyhow::Result<()> {
     ))?;
     for (size, bytes) in SIZES {
         let mut body = vec![0; bytes];
-        OsRng.fill_bytes(&mut body);
+        system_rng().fill_bytes(&mut body);
         for depth in DEPTHS {
             let (mut ours, mut theirs) = (Vec::new(), Vec::new());
             for _ in 0..knobs.rounds {
@@ -120,7 +121,7 @@ const WATCHED: usize = 100;
 
 async fn watch(relay: &Relay, etcd: &Etcd) -> anyhow::Result<()> {
     let mut body = vec![0; SIZES[0].1];
-    OsRng.fill_bytes(&mut body);
+    system_rng().fill_bytes(&mut body);
     let ours = relay.watched(&body, WATCHED).await?;
     let theirs = etcd.watched(&body, WATCHED).await?;
     let text = |times: Vec<Duration>| {

@@ -5,9 +5,10 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use rand_core::OsRng;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_relay::{Config, Options, Relay, SystemClock};
+
+use crate::system_rng;
 
 /// Starts it on free ports, with its store in `folder`.
 pub async fn start(folder: &Path) -> Relay {
@@ -23,7 +24,7 @@ pub async fn start(folder: &Path) -> Relay {
     config.sessions.push_rate.burst = 1_000_000;
     config.store.inbox_blobs_max = 1_000_000;
     config.store.inbox_bytes_max = 1 << 40;
-    let key = NoiseSecret::generate(&mut OsRng);
+    let key = NoiseSecret::generate(&mut system_rng());
     let relay = Relay::start_with(config, Options::default(), key, Arc::new(SystemClock));
     relay.await.unwrap()
 }

@@ -2,7 +2,6 @@
 
 #![expect(clippy::unwrap_used, reason = "a benchmark panics on any failure")]
 
-use rand_core::OsRng;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
@@ -10,6 +9,8 @@ use sealpost_protocol::version::Prefix;
 use sealpost_relay::Relay;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
+
+use crate::system_rng;
 
 /// A device's end of a session with a relay of this process.
 pub struct Session {
@@ -25,7 +26,7 @@ impl Session {
     pub async fn to_push(relay: &Relay) -> Self {
         let mut stream = connect(relay.ports().push).await;
         let (state, hello) =
-            channel::push_start(Prefix::SEALPOST, &relay.public_key(), &mut OsRng).unwrap();
+            channel::push_start(Prefix::SEALPOST, &relay.public_key(), &mut system_rng()).unwrap();
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await.unwrap();
         let mut buffer = RecordBuffer::new();
@@ -45,7 +46,7 @@ impl Session {
     pub async fn to_receive(relay: &Relay, device: &NoiseSecret) -> Self {
         let mut stream = connect(relay.ports().receive).await;
         let (state, hello) =
-            channel::receive_start(Prefix::SEALPOST, device, &relay.public_key(), &mut OsRng)
+            channel::receive_start(Prefix::SEALPOST, device, &relay.public_key(), &mut system_rng())
                 .unwrap();
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await.unwrap();

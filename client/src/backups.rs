@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::backup::{
     self, BackupError, BackupWriter, Contents, Progress, Restored, Written, portable_settings,
 };
@@ -134,7 +134,7 @@ impl Backups {
     ) -> Result<BackupSummary, Error> {
         let (file, passphrase) = (path.display().to_string(), passphrase::prepare(passphrase)?);
         let written = self.run_backup(file, with_files, move |writer, _| {
-            writer.write_file(&path, &passphrase, &mut OsRng)
+            writer.write_file(&path, &passphrase, &mut system_rng())
         });
         written.await
     }
@@ -194,7 +194,7 @@ impl Backups {
         let passphrase = Zeroizing::new(passphrase.to_owned());
         let restored = self.run_restore(move |profile, keys, progress| {
             let restore =
-                |form: &str| backup::restore(profile, keys, &path, form, progress, &mut OsRng);
+                |form: &str| backup::restore(profile, keys, &path, form, progress, &mut system_rng());
             passphrase::try_forms(&passphrase, BackupError::WrongPassphrase, restore)
         });
         restored.await
@@ -277,7 +277,7 @@ impl Backups {
         let namespace = Namespace::parse(group).map_err(|_| ErrorCode::GroupUnknown)?;
         let now_ms = self.context.now_ms();
         blocking(move || {
-            let scratch = Scratch::make(&mut OsRng).map_err(|error| {
+            let scratch = Scratch::make(&mut system_rng()).map_err(|error| {
                 Error::new(ErrorCode::FileUnwritable)
                     .with_word("system", error.kind())
                     .with_reason("scratch")

@@ -18,7 +18,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net::authority;
@@ -382,7 +382,7 @@ async fn load_key(
             None if has_run => Err(KeyStoreError::Damaged.into()),
             None => {
                 let key = match key_file::load(&path) {
-                    Err(KeyFileError::Missing) => NoiseSecret::generate(&mut OsRng),
+                    Err(KeyFileError::Missing) => NoiseSecret::generate(&mut system_rng()),
                     loaded => loaded?,
                 };
                 keys.save(&name, &KeyItem::from_relay_key(&id, &key))?;
@@ -396,7 +396,7 @@ async fn load_key(
 /// Overwrites the relay's key with a new one.
 pub(crate) async fn replace_key((profile, keys): &Unlocked) -> Result<(), Error> {
     let (id, keys) = (profile.id(), Arc::clone(keys));
-    let item = KeyItem::from_relay_key(&id, &NoiseSecret::generate(&mut OsRng));
+    let item = KeyItem::from_relay_key(&id, &NoiseSecret::generate(&mut system_rng()));
     Ok(blocking(move || keys.save(&KeyItemName::relay(&id), &item)).await??)
 }
 

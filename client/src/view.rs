@@ -479,10 +479,10 @@ pub struct MemberView {
     pub added_at_ms: Option<u64>,
     /// When its last message was stored here.
     pub last_message_at_ms: Option<u64>,
-    /// Whether it has announced that it receives files. If not, it sees a text in their place.
+    /// Whether it is known to be up to date. If not, files may reach it only after an update.
     pub receives_files: bool,
-    /// Whether it has announced that it applies edits, deletions, reactions, timers and new names.
-    /// If not, it keeps every message as it first arrived.
+    /// Whether it is known to be up to date. If not, it may keep every message as it first arrived,
+    /// until it is updated.
     pub applies_changes: bool,
 }
 

@@ -27,7 +27,6 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::frame::{Frame, Refusal};
@@ -38,6 +37,7 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
+use crate::os::system_rng;
 use self::ports::{PortsProbe, Target};
 use self::web::WebProbe;
 pub use crate::core::discovery::diagnosis::{
@@ -183,7 +183,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     fn new(exam: &'a RelayExam, step_max: Duration, on_report: F) -> Self {
         Self {
             exam,
-            device: DeviceSecrets::generate(&mut OsRng),
+            device: DeviceSecrets::generate(&mut system_rng()),
             dialect: Dialect::Sealpost,
             timing: Timing::default(),
             step_max,
@@ -518,7 +518,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
             body: &[],
         };
         // Only a body that is too long, or a weak key, can't be sealed.
-        seal(&sealing, &mut OsRng).unwrap_or_default()
+        seal(&sealing, &mut system_rng()).unwrap_or_default()
     }
 }
 

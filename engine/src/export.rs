@@ -8,9 +8,10 @@ use std::fs;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-use rand_core::{CryptoRng, OsRng, RngCore};
+use rand_core::{CryptoRng};
 use sealpost_protocol::internal::addressing::Addressing;
 
+use crate::os::system_rng;
 use crate::backup::{BackupError, Place, Progress, Unfinished};
 use crate::core::group::conversation::addressed::Addressed;
 
@@ -64,7 +65,7 @@ impl Export {
         let keys = GroupKeys::decode(&item, &id)?;
         let path = database_path(profile.directory(), namespace);
         let key = keys.database_key();
-        let nobody = IdentityId::generate(&mut OsRng);
+        let nobody = IdentityId::generate(&mut system_rng());
         let (mut store, is_damaged) = salvage::read_out(&path, key, &nobody, scratch, now_ms)?;
         store.set_time(now_ms);
         Ok(Self {
@@ -119,7 +120,7 @@ impl Scratch {
     /// # Errors
     ///
     /// Any IO error.
-    pub fn make(rng: &mut (impl RngCore + CryptoRng)) -> io::Result<Self> {
+    pub fn make(rng: &mut impl CryptoRng) -> io::Result<Self> {
         let name = format!("sealpost-export-{:016x}", rng.next_u64());
         let path = std::env::temp_dir().join(name);
         #[cfg_attr(not(unix), expect(unused_mut, reason = "a mode is a thing of Unix"))]
@@ -173,12 +174,12 @@ pub fn write_text(
 ) -> Result<Readable, BackupError> {
     let place = Place::of(path)?;
     place.check_text()?;
-    let unfinished = Unfinished::start(&place, &mut OsRng)?;
+    let unfinished = Unfinished::start(&place, &mut system_rng())?;
     let mut file = BufWriter::new(unfinished.file()?);
     let mut done = Readable::default();
     for namespace in groups {
         progress.check()?;
-        let scratch = Scratch::make(&mut OsRng).map_err(BackupError::of_writing)?;
+        let scratch = Scratch::make(&mut system_rng()).map_err(BackupError::of_writing)?;
         let Ok(read) = Export::read(profile, key_store, namespace, scratch.path(), now_ms) else {
             done.damaged = done.damaged.saturating_add(1);
             continue;

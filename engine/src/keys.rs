@@ -20,8 +20,10 @@ pub(crate) mod passphrase;
 
 use std::io;
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use zeroize::Zeroizing;
+
+use crate::os::system_rng;
 
 pub use item::{GroupKeys, Identity, IdentityId, KeyItem, KeyItemName};
 pub use key_file::{KeyFileStore, PassphraseFileStore};
@@ -141,7 +143,7 @@ pub(crate) fn database_key(
         return Ok(None);
     }
     let mut key = Zeroizing::new([0; 32]);
-    OsRng.fill_bytes(key.as_mut());
+    system_rng().fill_bytes(key.as_mut());
     key_store.save(name, &encode(&key))?;
     Ok(Some(key))
 }

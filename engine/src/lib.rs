@@ -83,7 +83,7 @@ pub use self::doctor::test_relay;
 pub use self::group::{Engine, EngineBuilder, OpenError, OpenOptions, Versions, versions};
 pub use self::net::probe::{probe_relay, probe_web_url};
 pub use self::net::relay_info::{RelayInfoError, relay_info};
-pub use self::os::{clock, utc};
+pub use self::os::{clock, system_rng, utc};
 
 /// Items that only Sealpost's own crates use. They are outside the promise of compatibility and can
 /// change in any release.

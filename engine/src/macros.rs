@@ -7,7 +7,7 @@ macro_rules! random_id {
         impl $name {
             /// Generates a new one.
             #[must_use]
-            pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
+            pub fn generate(rng: &mut impl CryptoRng) -> Self {
                 let mut bytes = [0; 16];
                 rng.fill_bytes(&mut bytes);
                 Self(bytes)

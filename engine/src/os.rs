@@ -9,3 +9,8 @@ pub(crate) mod mounts;
 pub(crate) mod mutex;
 pub mod tasks;
 pub mod utc;
+
+/// Returns the operating system's generator of random numbers, which panics if the system fails.
+pub const fn system_rng() -> impl rand_core::CryptoRng {
+    rand_core::UnwrapErr(getrandom::SysRng)
+}

@@ -21,9 +21,10 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 
-use rand_core::{CryptoRng, OsRng, RngCore};
+use rand_core::{CryptoRng};
 use serde::{Deserialize, Serialize};
 
+use crate::os::system_rng;
 use crate::core::error::StorageFault;
 use crate::core::namespace::Namespace;
 pub use crate::core::profile_id::ProfileId;
@@ -331,7 +332,7 @@ impl Profile {
     /// [`ProfileError::NotWritable`].
     pub fn new_namespace(
         &self,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<Namespace, ProfileError> {
         let mut place = 0;
         self.change(|record| {
@@ -437,7 +438,7 @@ fn make_record(directory: &Path) -> Result<(ProfileId, Record), ProfileError> {
     if !list_namespaces(directory)?.is_empty() || has_links {
         return Err(ProfileError::Damaged);
     }
-    let id = ProfileId::generate(&mut OsRng);
+    let id = ProfileId::generate(&mut system_rng());
     let record = Record {
         format: FORMAT,
         id: id.to_text(),

@@ -277,7 +277,7 @@ note-relay-private = This relay is private and keeps no inbox for a test key, so
 note-relays-not-told = No relay has the update for the others yet. { -goes-later }
 note-removal-drops-relay = The group will stop using the relay on { $name }.
 note-removal-drops-servers = The group will stop using the relays that came from { $name }: { $servers }. Pass --keep-servers to keep them.
-note-removal-strands = These members are too old to follow to another relay, and will get nothing until they are updated: { $stranded }.
+note-removal-strands = These members may be too old to follow to another relay, and then get nothing until they are updated: { $stranded }.
 note-removal-leaves-no-relay = No relay will be left that is known to work. Add a server first with `sealpost group relays add`, or pass --stand-in to use this computer's relay.
 note-standing-in = This computer's relay serves the group only while the app or `sealpost daemon` runs.
 note-relay-proxied = The relay was reached through the proxy.
@@ -369,7 +369,7 @@ report-group-status-waiting = { waiting-line }
 report-group-status-relays = { report-group-relays-relays }
 report-group-status-relays-unapproved = { endpoint-line }
 report-group-relays = Relays of the group:{ $relays }{ $has_old_names ->
-        [yes] {"\u000A    "}Too old to use more than one relay: { $old_names }
+        [yes] {"\u000A    "}In need of an update: { $old_names }
        *[no] {""}
     }{ $has_unannounced_names ->
         [yes] {"\u000A    "}Of unknown version, and perhaps too old to use more than one relay: { $unannounced_names }
@@ -468,10 +468,9 @@ member-silence = { $has_silent_at_ms ->
     }
 member-protection = { $protection ->
         [protected] encrypted, with forward secrecy
-        [waiting] encrypted, without forward secrecy until both devices have fetched each other's keys (version 0.1 needs an update)
-        [tooOld] encrypted, without forward secrecy until Sealpost is updated on that device
+        [waiting] encrypted, without forward secrecy until both devices have fetched each other's keys
+        [tooOld] needs an update: messages for it wait until then, for up to 30 days
         [unconfirmed] encrypted, but an old key can't be erased: the new one has been unconfirmed since { $unconfirmed_at_ms }
-        [off] encrypted, without forward secrecy: the app or daemon on this computer is an older version, so restart it
        *[unknown] { $has_silent_at_ms ->
             [yes] encrypted, but one key on that device opens everything that it was sent since
            *[no] encrypted; whether with forward secrecy isn't known here
@@ -669,7 +668,7 @@ report-history-sent = { $messages ->
         [0] There are no earlier messages to pass on.
        *[other] { $uploaded ->
             [yes] The earlier messages ({ $messages }) are on the relay. { $has_pending ->
-                [yes] Their key stays here until { $name } has answered. Keep `sealpost tail` or `sealpost daemon` running on both devices. Version 0.1 needs an update first.
+                [yes] Their key stays here until { $name } has answered. Keep `sealpost tail` or `sealpost daemon` running on both devices.
                *[no] { $name } gets them when it next receives.
             }
            *[no] The earlier messages ({ $messages }) aren't on the relay yet. They go out while `sealpost tail` or `sealpost daemon` runs.
@@ -766,6 +765,7 @@ report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $issue ->
             [ahead] ahead of
            *[behind] behind
         } this one.{ member-missed } Check the date on both, and correct the wrong one.
+        [memberOutdated] { $name } needs an update, so messages for it wait for up to 30 days.{ member-missed } Update Sealpost there and start it, or remove that device.
         [memberHeld] { $reporter_name } says that { $name } was removed, so messages for { $name } wait.{ member-missed } Start Sealpost on { $reporter_name } to finish this. If that doesn't help, remove the one that doesn't belong in the group.
         [memberMissed] { $name } has missed messages.{ member-missed } Send again what still matters.
        *[other] { $explained }
@@ -881,7 +881,7 @@ diagnosis-ok = { $has_full_inboxes ->
         }
     }
 report-group-diagnosis = {"\u000A"}The whole group:{ $relays }{ $has_silent_names ->
-        [yes] {"\u000A    "}No answer from { $silent_names }: off, older than release 0.3, or without a relay in common with this computer.
+        [yes] {"\u000A    "}No answer from { $silent_names }: off, in need of an update, or without a relay in common with this computer.
        *[no] {""}
     }{ $outages }{"\u000A"}
 report-group-diagnosis-relays = {"\u000A    "}{ $name }: { $has_reached_by ->
@@ -1412,6 +1412,9 @@ error-clock-refuses = The clock of { $names } was over 60 days ahead of this com
 error-reported-removed = The message isn't sent to { $names } for now.
     .why = Another member has reported a removal that this computer doesn't know of.
     .action = Run `sealpost issues` to see which member has to come online.
+error-member-outdated = The message isn't sent to { $names } for now.
+    .why = That computer needs an update. The message waits for up to 30 days.
+    .action = Update Sealpost there and start it.
 error-relay-slow = { $target ->
         [link] The other device has not confirmed it yet.
        *[group] The relay has not confirmed it yet.

@@ -21,7 +21,7 @@ use core::fmt;
 
 use prost::Message as _;
 use prost::encoding::{DecodeContext, WireType, decode_key, encode_key, encode_varint, skip_field};
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use thiserror::Error;
 
 use crate::limit::APP_MESSAGE_ID_BYTES;
@@ -68,7 +68,7 @@ pub enum AppMessageKind {
 impl AppMessage {
     /// Makes a message with a new id.
     #[must_use]
-    pub fn new(kind: AppMessageKind, rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn new(kind: AppMessageKind, rng: &mut impl CryptoRng) -> Self {
         let mut id = [0; APP_MESSAGE_ID_BYTES];
         rng.fill_bytes(&mut id);
         Self {

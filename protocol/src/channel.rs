@@ -15,7 +15,7 @@
 //! A Receive Session, with the bytes handed over in memory:
 //!
 //! ```
-//! use rand_core::OsRng;
+//! use crate::vectors::system_rng();
 //! use sealpost_protocol::channel::{ExpectReceiveHello, RecordBuffer, receive_start};
 //! use sealpost_protocol::frame::Frame;
 //! use sealpost_protocol::key::NoiseSecret;
@@ -28,9 +28,9 @@
 //! }
 //!
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
-//! let (device, relay) = (NoiseSecret::generate(&mut OsRng), NoiseSecret::generate(&mut OsRng));
-//! let (at_device, hello) = receive_start(Prefix::SEALPOST, &device, &relay.public(), &mut OsRng)?;
-//! let at_relay = ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay, &mut OsRng)?;
+//! let (device, relay) = (NoiseSecret::generate(&mut system_rng()), NoiseSecret::generate(&mut system_rng()));
+//! let (at_device, hello) = receive_start(Prefix::SEALPOST, &device, &relay.public(), &mut system_rng())?;
+//! let at_relay = ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay, &mut system_rng())?;
 //! let (at_relay, reply) = at_relay.handle_hello(&record(&hello))?;
 //! let (at_device, finish) = at_device.handle_reply(&record(&reply))?;
 //! let (at_relay, inbox) = at_relay.handle_finish(&record(&finish))?;

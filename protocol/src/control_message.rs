@@ -6,7 +6,7 @@
 use core::fmt;
 
 use prost::Message as _;
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use sha2::{Digest as _, Sha256};
 
 use crate::access::MemberToken;
@@ -43,7 +43,7 @@ pub enum ControlMessage {
 impl ControlMessage {
     /// Encodes the message as a `Sync` body with a new id.
     #[must_use]
-    pub fn encode(&self, rng: &mut (impl RngCore + CryptoRng)) -> Vec<u8> {
+    pub fn encode(&self, rng: &mut impl CryptoRng) -> Vec<u8> {
         let mut id = [0; APP_MESSAGE_ID_BYTES];
         rng.fill_bytes(&mut id);
         self.encode_with_id(id)
@@ -318,19 +318,27 @@ impl Capabilities {
     /// The member keeps a message that is addressed to some devices from all others.
     pub const ADDRESSING: u64 = 1 << 8;
 
+    /// The features that every member must have. Receipts are its user's choice.
+    const REQUIRED: u64 = Self::DELIVERY_TOKENS
+        | Self::FILES
+        | Self::CONVERSATION
+        | Self::FILE_NOTICES
+        | Self::SEVERAL_RELAYS
+        | Self::PREKEYS
+        | Self::REPAIR
+        | Self::ADDRESSING;
+
     /// The capabilities of this build.
     pub const HERE: Self = Self {
-        features: Self::DELIVERY_TOKENS
-            | Self::FILES
-            | Self::CONVERSATION
-            | Self::RECEIPTS
-            | Self::FILE_NOTICES
-            | Self::SEVERAL_RELAYS
-            | Self::PREKEYS
-            | Self::REPAIR
-            | Self::ADDRESSING,
+        features: Self::REQUIRED | Self::RECEIPTS,
         end_to_end_version: END_TO_END_VERSION as u32,
     };
+
+    /// Whether a member with these capabilities is up to date. If not, it needs an update.
+    #[must_use]
+    pub const fn is_current(self) -> bool {
+        self.features & Self::REQUIRED == Self::REQUIRED
+    }
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -450,8 +458,8 @@ struct WireDeviceInfo {
 
 #[cfg(test)]
 mod tests {
-    use rand_core::OsRng;
 
+    use crate::vectors::system_rng;
     use super::*;
     use crate::app_message::{AppMessage, AppMessageKind};
 
@@ -481,7 +489,7 @@ mod tests {
     #[test]
     fn control_messages_round_trip_and_read_as_an_empty_group_name() {
         for message in [refusal(), info()] {
-            let bytes = message.encode(&mut OsRng);
+            let bytes = message.encode(&mut system_rng());
             assert_eq!(ControlMessage::decode(&bytes), Some(message));
             let empty = AppMessageKind::GroupName {
                 name: String::new(),
@@ -503,7 +511,7 @@ mod tests {
         ] {
             let mut sent = DeviceInfo::new(Some(hosted), []);
             sent.public_address = RelayAddress::new(key, host, 40_000, 40_001).ok();
-            let bytes = ControlMessage::DeviceInfo(sent.clone()).encode(&mut OsRng);
+            let bytes = ControlMessage::DeviceInfo(sent.clone()).encode(&mut system_rng());
             sent.public_address.take_if(|_| !is_kept);
             let expected = ControlMessage::DeviceInfo(sent);
             assert_eq!(ControlMessage::decode(&bytes), Some(expected), "{host}");
@@ -513,21 +521,21 @@ mod tests {
     #[test]
     fn phone_ids_are_received_only_if_each_name_has_one() {
         let info = DeviceInfo::new(None, ["Moto"]).with_phone_ids(vec![0x0102]);
-        let bytes = ControlMessage::DeviceInfo(info.clone()).encode(&mut OsRng);
+        let bytes = ControlMessage::DeviceInfo(info.clone()).encode(&mut system_rng());
         assert!(bytes.ends_with(b"\x12\x04Moto\x22\x08\x02\x01\0\0\0\0\0\0"));
         let received = ControlMessage::decode(&bytes);
         assert_eq!(received, Some(ControlMessage::DeviceInfo(info.clone())));
 
         let mut surplus = info;
         surplus.phone_ids.push(7);
-        let bytes = ControlMessage::DeviceInfo(surplus).encode(&mut OsRng);
+        let bytes = ControlMessage::DeviceInfo(surplus).encode(&mut system_rng());
         let expected = ControlMessage::DeviceInfo(DeviceInfo::new(None, ["Moto"]));
         assert_eq!(ControlMessage::decode(&bytes), Some(expected));
     }
 
     #[test]
     fn text_is_not_a_control_message() {
-        let text = AppMessage::new(AppMessageKind::Text("hi".to_owned()), &mut OsRng);
+        let text = AppMessage::new(AppMessageKind::Text("hi".to_owned()), &mut system_rng());
         assert_eq!(ControlMessage::decode(&text.encode()), None);
     }
 

@@ -4,7 +4,7 @@
 //! compared in constant time. The `Debug` output of every key is redacted.
 
 use ed25519_dalek::{Signer as _, SigningKey, VerifyingKey};
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use x25519_dalek::{PublicKey, StaticSecret};
 use zeroize::Zeroizing;
 
@@ -202,7 +202,7 @@ pub struct DeviceSecrets {
 impl DeviceSecrets {
     /// Generates two independent random keys.
     #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn generate(rng: &mut impl CryptoRng) -> Self {
         Self {
             noise: NoiseSecret::generate(rng),
             signing: SigningSecret::generate(rng),

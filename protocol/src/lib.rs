@@ -33,12 +33,12 @@
 //! # Examples
 //!
 //! ```
-//! use rand_core::OsRng;
 //! use sealpost_protocol::envelope::{MessageTag, Received, Sealing, seal};
 //! use sealpost_protocol::key::DeviceSecrets;
 //!
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
-//! let (alice, bob) = (DeviceSecrets::generate(&mut OsRng), DeviceSecrets::generate(&mut OsRng));
+//! let mut rng = rand_core::UnwrapErr(getrandom::SysRng);
+//! let (alice, bob) = (DeviceSecrets::generate(&mut rng), DeviceSecrets::generate(&mut rng));
 //! let sealing = Sealing {
 //!     author: &alice.signing,
 //!     recipient: &bob.keys().noise,
@@ -47,7 +47,7 @@
 //!     tag: MessageTag::Sync,
 //!     body: b"hello",
 //! };
-//! let bytes = seal(&sealing, &mut OsRng)?;
+//! let bytes = seal(&sealing, &mut rng)?;
 //!
 //! let Received::Current(envelope) = Received::decode(&bytes)? else {
 //!     return Err("another version".into());

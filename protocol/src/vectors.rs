@@ -1,6 +1,6 @@
 //! Loads the test vectors in `tests/vectors/trueseal.json`, and builds fixtures from their inputs.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{Infallible, TryCryptoRng, TryRng};
 use serde_json::Value;
 
 use crate::key::{DeviceKeys, DeviceSecrets, NoiseSecret, SigningSecret};
@@ -75,23 +75,26 @@ impl Given {
     }
 }
 
-impl RngCore for Given {
-    fn next_u32(&mut self) -> u32 {
+impl TryRng for Given {
+    type Error = Infallible;
+
+    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
         unreachable!("keys are drawn as bytes")
     }
 
-    fn next_u64(&mut self) -> u64 {
+    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
         unreachable!("keys are drawn as bytes")
     }
 
-    fn fill_bytes(&mut self, dest: &mut [u8]) {
-        dest.copy_from_slice(&self.0);
-    }
-
-    fn try_fill_bytes(&mut self, dest: &mut [u8]) -> Result<(), rand_core::Error> {
-        self.fill_bytes(dest);
+    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
+        bytes.copy_from_slice(&self.0);
         Ok(())
     }
 }
 
-impl CryptoRng for Given {}
+impl TryCryptoRng for Given {}
+
+/// Returns the operating system's generator of random numbers, which panics if the system fails.
+pub(crate) const fn system_rng() -> impl rand_core::CryptoRng {
+    rand_core::UnwrapErr(getrandom::SysRng)
+}

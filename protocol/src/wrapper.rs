@@ -14,7 +14,7 @@ mod suite;
 use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
 use prost::{decode_length_delimiter, encode_length_delimiter, length_delimiter_len};
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use thiserror::Error;
 use zeroize::Zeroizing;
 
@@ -73,7 +73,7 @@ pub fn wrap(
     prekey: &Prekey,
     recipient: &NoisePublic,
     author: &SigningPublic,
-    rng: &mut (impl RngCore + CryptoRng),
+    rng: &mut impl CryptoRng,
 ) -> Result<Wrapped, WrapperError> {
     Wrapping::new(prekey, recipient, author, rng)?.wrap(envelope)
 }
@@ -108,7 +108,7 @@ impl Wrapping {
         prekey: &Prekey,
         recipient: &NoisePublic,
         author: &SigningPublic,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<Self, WrapperError> {
         let mut content_key = ContentKey::default();
         rng.fill_bytes(content_key.as_mut_slice());

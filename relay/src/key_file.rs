@@ -14,10 +14,11 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use rand_core::{OsRng, RngCore};
+use rand_core::{Rng};
 use sealpost_protocol::key::NoiseSecret;
 use zeroize::Zeroizing;
 
+use crate::os::system_rng;
 use crate::os::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
 use crate::os::text_file;
 
@@ -48,7 +49,7 @@ pub enum KeyFileError {
 /// See [`KeyFileError`]; a damaged file is never overwritten.
 pub fn load_or_create(path: &Path) -> Result<NoiseSecret, KeyFileError> {
     let key = match load(path) {
-        Err(KeyFileError::Missing) => create(path, &NoiseSecret::generate(&mut OsRng)),
+        Err(KeyFileError::Missing) => create(path, &NoiseSecret::generate(&mut system_rng())),
         other => other,
     }?;
     remove_drafts(path);
@@ -132,7 +133,7 @@ fn create(path: &Path, key: &NoiseSecret) -> Result<NoiseSecret, KeyFileError> {
 }
 
 fn draft_path(path: &Path) -> PathBuf {
-    beside(path, &format!(".{:016x}{DRAFT_SUFFIX}", OsRng.next_u64()))
+    beside(path, &format!(".{:016x}{DRAFT_SUFFIX}", system_rng().next_u64()))
 }
 
 const DRAFT_SUFFIX: &str = ".draft";

@@ -10,7 +10,7 @@ mod paired;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::clock::{Clock, SystemClock};
 use sealpost_engine::core::event::Event;
 use sealpost_engine::core::history::Content;
@@ -30,7 +30,7 @@ use crate::wait::{until, until_async};
 /// Returns a text for [`Engine::send`]. It requests no receipts, and so causes no further traffic.
 #[must_use]
 pub fn text_body(text: &str) -> Vec<u8> {
-    AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut OsRng).encode()
+    AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut system_rng()).encode()
 }
 
 /// What of a device survives its process.
@@ -50,7 +50,7 @@ impl Home {
         Self {
             directory: tempfile::tempdir().unwrap(),
             name: name.to_owned(),
-            profile_id: ProfileId::generate(&mut OsRng),
+            profile_id: ProfileId::generate(&mut system_rng()),
             keys: Arc::new(MemoryStore::new()),
             clock: Arc::new(SystemClock),
         }
@@ -133,7 +133,7 @@ impl Device {
         let me = self.engine.me();
         let mut stated = MemberAnnouncement::new(me.keys.noise, me.name);
         stated.capabilities.features &= !features;
-        let body = ControlMessage::Announcement(stated).encode(&mut OsRng);
+        let body = ControlMessage::Announcement(stated).encode(&mut system_rng());
         self.engine.send(body).await.unwrap();
     }
 

@@ -46,3 +46,5 @@ use {crypto_secretbox as _, proptest as _};
 pub use clock::TestClock;
 pub use log::CapturedLog;
 pub use relay::{TestRelay, TestRelayBuilder, loopback_config, without_rates};
+
+pub use sealpost_engine::system_rng;

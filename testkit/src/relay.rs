@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::link::RelayUrl;
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
@@ -199,7 +199,7 @@ impl TestRelay {
         TestRelayBuilder {
             config: loopback_config(directory.path()),
             options,
-            key: NoiseSecret::generate(&mut OsRng),
+            key: NoiseSecret::generate(&mut system_rng()),
             clock: Arc::new(SystemClock),
             directory: Arc::new(directory),
         }
@@ -391,7 +391,7 @@ impl TestRelay {
     /// Makes the relay private, and returns a new token called `name` with the default quota.
     #[track_caller]
     pub fn make_private(&self, name: &str) -> AccessToken {
-        let (operator, token) = (self.operator(), AccessToken::generate(&mut OsRng));
+        let (operator, token) = (self.operator(), AccessToken::generate(&mut system_rng()));
         let added = operator.add_token(name, &token, Quota::default(), self.setup.clock.now_ms());
         added.expect("the token's name is free");
         operator.set_private(true).expect("the store is writable");

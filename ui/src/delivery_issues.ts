@@ -7,6 +7,7 @@ const memberKeys: Record<string, string> = {
   memberSilent: "issues-member-silent",
   memberClock: "issues-member-clock",
   memberHeld: "issues-member-held",
+  memberOutdated: "issues-member-outdated",
   memberMissed: "issues-member-missed",
 };
 

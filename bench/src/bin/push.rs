@@ -16,7 +16,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use rand_core::OsRng;
+use sealpost_bench::system_rng;
 use sealpost_bench::open_relay;
 use sealpost_bench::session::Session;
 use sealpost_protocol::frame::Frame;
@@ -103,7 +103,7 @@ async fn measure_acks(relay: &Relay, times: &mut Vec<Duration>) {
 
 /// From a push to its arrival at a connected device, which acknowledges each.
 async fn measure_delivers(relay: &Relay, times: &mut Vec<Duration>) {
-    let device = NoiseSecret::generate(&mut OsRng);
+    let device = NoiseSecret::generate(&mut system_rng());
     let mut receiver = Session::to_receive(relay, &device).await;
     let mut sender = Session::to_push(relay).await;
     let end = Instant::now() + LATENCY_RUN;

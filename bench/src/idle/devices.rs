@@ -1,7 +1,6 @@
 //! Minimal devices: sessions over TCP, without an engine.
 
 use anyhow::{Context as _, Result, bail};
-use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
@@ -9,6 +8,8 @@ use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::version::Prefix;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
+
+use crate::system_rng;
 
 /// One session of either kind.
 pub(super) struct Session {
@@ -22,7 +23,7 @@ impl Session {
     /// Opens a receive session.
     pub(super) async fn receive(relay: &RelayAddress, device: &NoiseSecret) -> Result<Self> {
         let (state, hello) =
-            channel::receive_start(Prefix::SEALPOST, device, relay.public_key(), &mut OsRng)?;
+            channel::receive_start(Prefix::SEALPOST, device, relay.public_key(), &mut system_rng())?;
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         let mut stream = connect(relay, relay.receive_port(), &hello).await?;
         let mut buffer = RecordBuffer::new();
@@ -40,7 +41,7 @@ impl Session {
 
     /// Opens a push session.
     pub(super) async fn push(relay: &RelayAddress) -> Result<Self> {
-        let (state, hello) = channel::push_start(Prefix::SEALPOST, relay.public_key(), &mut OsRng)?;
+        let (state, hello) = channel::push_start(Prefix::SEALPOST, relay.public_key(), &mut system_rng())?;
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         let mut stream = connect(relay, relay.push_port(), &hello).await?;
         let mut buffer = RecordBuffer::new();

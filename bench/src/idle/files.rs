@@ -6,11 +6,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
-use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::task::JoinSet;
 
+use crate::system_rng;
 use super::devices::Session;
 use super::process::{Files, Place, RelayProcess};
 use super::table::{Goal, Table};
@@ -86,7 +86,7 @@ async fn measure_load(process: &RelayProcess) -> Result<Load> {
     let mut tasks = JoinSet::new();
     for _ in 0..PAIRS {
         let relay = process.address()?.clone();
-        let device = NoiseSecret::generate(&mut OsRng);
+        let device = NoiseSecret::generate(&mut system_rng());
         tasks.spawn(push_until(
             relay.clone(),
             device.public(),
@@ -136,7 +136,7 @@ async fn push_until(
 /// The database's peak size, and the file sizes once it has stopped shrinking.
 async fn measure_drain(process: &RelayProcess) -> Result<(u64, Files)> {
     let devices: Vec<_> = (0..PAIRS)
-        .map(|_| NoiseSecret::generate(&mut OsRng))
+        .map(|_| NoiseSecret::generate(&mut system_rng()))
         .collect();
     let mut tasks = JoinSet::new();
     for device in &devices {

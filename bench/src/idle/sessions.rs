@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
-use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
+use crate::system_rng;
 use super::devices::Session;
 use super::process::{Place, RelayProcess};
 use super::table::{Goal, Table};
@@ -135,7 +135,7 @@ async fn connect(relay: &Arc<RelayAddress>, count: usize, at_once: usize) -> Con
         tasks.spawn(async move {
             let _turn = turns.acquire().await?;
             let began = Instant::now();
-            let device = NoiseSecret::generate(&mut OsRng);
+            let device = NoiseSecret::generate(&mut system_rng());
             let connecting = async {
                 let mut session = Session::receive(&relay, &device).await?;
                 session.echo().await.map(|()| session)

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
-use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::task::JoinSet;
 
+use crate::system_rng;
 use super::devices::Session;
 use super::process::Place;
 use super::table::{Goal, Table};
@@ -38,10 +38,10 @@ pub(super) async fn measure(relay: &Path, folder: &Path, table: &mut Table) -> R
     let place = Place::new(relay, folder)?;
     let process = place.start()?;
     let devices: Vec<_> = (0..INBOXES)
-        .map(|_| NoiseSecret::generate(&mut OsRng))
+        .map(|_| NoiseSecret::generate(&mut system_rng()))
         .collect();
     // Warm up, so that one-time allocations aren't counted.
-    let nobody = [NoiseSecret::generate(&mut OsRng).public()];
+    let nobody = [NoiseSecret::generate(&mut system_rng()).public()];
     Session::push(process.address()?)
         .await?
         .push_to(&nobody, &ENVELOPE)
@@ -72,7 +72,7 @@ pub(super) async fn measure(relay: &Path, folder: &Path, table: &mut Table) -> R
     process.stop()?;
     tell("the same relay starts again")?;
     let process = place.start()?;
-    let device = NoiseSecret::generate(&mut OsRng);
+    let device = NoiseSecret::generate(&mut system_rng());
     Session::receive(process.address()?, &device)
         .await?
         .echo()

@@ -13,9 +13,10 @@ use bytes::Bytes;
 use http_body_util::BodyExt as _;
 use hyper::Method;
 use hyper::body::Incoming;
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use serde_json::{Value, json};
 
+use crate::system_rng;
 use super::http::Connection;
 use super::watching::{self, Watch};
 use super::{Target, Writer};
@@ -137,11 +138,11 @@ impl Target for Etcd {
     type Writer = Keys;
 
     async fn writer(&self) -> anyhow::Result<Keys> {
-        self.keys(OsRng.next_u64()).await
+        self.keys(system_rng().next_u64()).await
     }
 
     async fn watched(&self, body: &[u8], times: usize) -> anyhow::Result<Vec<Duration>> {
-        let prefix = OsRng.next_u64();
+        let prefix = system_rng().next_u64();
         let writer = self.keys(prefix).await?;
         let watcher = Watcher::open(self, prefix).await?;
         watching::follow(writer, watcher, body, times).await

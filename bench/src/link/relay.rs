@@ -12,12 +12,13 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bytes::Bytes;
 use futures_util::StreamExt as _;
 use hyper::Method;
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use tokio::net::TcpStream;
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::{Message, http};
 
+use crate::system_rng;
 use super::http::Connection;
 use super::watching::{self, Watch};
 use super::{Target, Writer};
@@ -70,8 +71,8 @@ struct Mailbox {
 impl Mailbox {
     fn random() -> Self {
         let (mut id, mut token) = ([0; 16], [0; 32]);
-        OsRng.fill_bytes(&mut id);
-        OsRng.fill_bytes(&mut token);
+        system_rng().fill_bytes(&mut id);
+        system_rng().fill_bytes(&mut token);
         let hex: String = id.iter().map(|byte| format!("{byte:02x}")).collect();
         Self {
             path: format!("/v1/mailboxes/{hex}"),

@@ -5,10 +5,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use rand_core::{OsRng, RngCore};
+use rand_core::{Rng};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::task::JoinSet;
 
+use crate::system_rng;
 use super::load::{Load, Pace};
 use super::peer::{Consumer, Mark, Peer, Publisher};
 use super::process::{Probe, Usage};
@@ -171,7 +172,7 @@ async fn publish<P: Publisher>(
     span: Span,
 ) -> anyhow::Result<(Seen, P)> {
     let mut body = vec![0; load.bytes];
-    OsRng.fill_bytes(&mut body);
+    system_rng().fill_bytes(&mut body);
     let mut flight = Flight::new(span, load.is_online);
     let mut confirmed = Vec::new();
     loop {

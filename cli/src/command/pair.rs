@@ -247,11 +247,10 @@ impl Invitation<'_> {
     }
 
     /// Whether the engine holds a history's offer back, because the member that isn't among the
-    /// `earlier` ones hasn't announced itself. The offer has the key to the whole history.
+    /// `earlier` ones isn't known to be up to date. The offer has the key to the whole history.
     async fn is_offer_held(&self, earlier: &[MemberView]) -> Result<bool, Error> {
         let mut members = self.group.view().await?.members;
         members.retain(|one| earlier.iter().all(|known| known.id != one.id));
-        // Every member that announces itself also applies changes.
         Ok(members.iter().any(|one| !one.applies_changes))
     }
 

@@ -302,7 +302,7 @@ async fn delivery_changed(
     }
 }
 
-/// Names the recipients that a member calls removed, if only their copies still wait.
+/// Names the recipients that need an update or are called removed, if only their copies still wait.
 async fn held_recipients(group: &OpenGroup<'_>, outbox: &OutboxView) -> Option<Failure> {
     // Such copies aren't in the outbox's count.
     let delivery = outbox.delivery.as_ref().filter(|_| outbox.copies == 0)?;
@@ -311,15 +311,22 @@ async fn held_recipients(group: &OpenGroup<'_>, outbox: &OutboxView) -> Option<F
         before: None,
         limit: u32::MAX,
     };
-    let mut issues = group.api.delivery_issues(args).await.ok()?.issues;
-    issues.retain(|issue| issue.code == "memberHeld");
-    let held = delivery.recipients.iter().filter(|copy| {
-        let id = ErrorArgument::Word(copy.member.clone());
-        issues.iter().any(|of| of.args.get("member") == Some(&id))
-    });
-    let names = Vec::from_iter(held.map(|copy| copy.name.as_str()));
-    let failure = Failure::new("reported-removed", Exit::TimedOut);
-    (!names.is_empty()).then(|| failure.with("names", names.join(", ")))
+    let issues = group.api.delivery_issues(args).await.ok()?.issues;
+    let failure = |(issue, code)| {
+        let held = delivery.recipients.iter().filter(|copy| {
+            let id = ErrorArgument::Word(copy.member.clone());
+            let mut issues = issues.iter().filter(|of| of.code == issue);
+            issues.any(|of| of.args.get("member") == Some(&id))
+        });
+        let names = Vec::from_iter(held.map(|copy| copy.name.as_str()));
+        let failure = Failure::new(code, Exit::TimedOut);
+        (!names.is_empty()).then(|| failure.with("names", names.join(", ")))
+    };
+    let causes = [
+        ("memberHeld", "reported-removed"),
+        ("memberOutdated", "member-outdated"),
+    ];
+    causes.into_iter().find_map(failure)
 }
 
 /// Stores texts in as few commits as possible, and prints their Message IDs. One that is too long

@@ -7,7 +7,7 @@ use std::io::{self, BufWriter, Cursor, Read, Write};
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::backup::{BackupError, HEAD_BYTES, Progress, Restored, restore_stream};
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
@@ -59,7 +59,7 @@ impl BackupStreams {
                 backups.run_backup("-".to_owned(), with_files, move |writer, progress| {
                     let to =
                         BufWriter::with_capacity(PIECE_BYTES, PieceWriter { sender, progress });
-                    let written = writer.write_stream(to, &passphrase, &mut OsRng);
+                    let written = writer.write_stream(to, &passphrase, &mut system_rng());
                     written.map_err(|error| cancelled_or(error, progress))
                 });
             written.await
@@ -159,7 +159,7 @@ fn restore_pieces(
         .map_err(|error| BackupError::Unreadable(error.kind()))?;
     passphrase::try_forms(passphrase, BackupError::WrongPassphrase, |form| {
         let from = head.as_slice().chain(&mut reader);
-        restore_stream(profile, keys, from, form, progress, &mut OsRng)
+        restore_stream(profile, keys, from, form, progress, &mut system_rng())
     })
 }
 

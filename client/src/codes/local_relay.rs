@@ -4,7 +4,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::discovery::{self, Discovery, FoundRelay};
 use sealpost_engine::transfer::by_code::Server;
 use sealpost_protocol::key::NoiseSecret;
@@ -127,6 +127,6 @@ async fn start_relay(folder: &TempDir) -> Result<Relay, StartError> {
     config.store.disk_free_bytes_min = 0;
     let mut options = Options::default();
     options.access = Some(AccessMode::Private);
-    let key = NoiseSecret::generate(&mut OsRng);
+    let key = NoiseSecret::generate(&mut system_rng());
     Relay::start_with(config, options, key, Arc::new(SystemClock)).await
 }

@@ -1,13 +1,13 @@
 //! Exchanges device info with the other members: which phones are paired with each computer, whose
-//! app hosts the group's relay, which features each member supports, and who has forward secrecy.
+//! app hosts the group's relay, who is up to date, and who has forward secrecy.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use sealpost_engine::core::relay_list::RelayKind;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::group::Engine;
-use sealpost_protocol::control_message::{Capabilities, DeviceInfo};
+use sealpost_protocol::control_message::DeviceInfo;
 use sealpost_protocol::internal::addressing::Endpoint;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 
@@ -40,7 +40,8 @@ pub(crate) struct Devices {
 #[derive(Default)]
 struct State {
     infos: BTreeMap<MemberId, DeviceInfo>,
-    features: BTreeMap<MemberId, u64>,
+    /// The members that are known to be up to date.
+    current: BTreeSet<MemberId>,
     protection: Vec<DeviceProtection>,
     /// The device info that was last sent, and the group's members at that time. The list includes
     /// this device, whose id changes when it rejoins, so that rejoining sends the info again.
@@ -75,18 +76,17 @@ impl Devices {
         self.scope.context.changed();
     }
 
-    /// Reloads the members' features, unless all of them are known to support `ADDRESSING`, which
-    /// is the newest that the client asks about.
+    /// Reloads which members are up to date, unless all of them are.
     pub(crate) async fn read_capabilities(&self) {
         let mut members = self.scope.engine.members().into_iter();
-        if members.all(|one| self.has_announced(&one.id, Capabilities::ADDRESSING)) {
+        if members.all(|one| self.is_current(&one.id)) {
             return;
         }
-        let Ok(announced) = self.scope.engine.capabilities().await else {
+        let Ok(mut announced) = self.scope.engine.capabilities().await else {
             return;
         };
-        let features = announced.into_iter().map(|(id, one)| (id, one.features));
-        self.update(|state| &mut state.features, features.collect());
+        announced.retain(|_, stated| stated.is_current());
+        self.update(|state| &mut state.current, announced.into_keys().collect());
     }
 
     /// Reloads the members' protection, which changes without an event.
@@ -106,9 +106,8 @@ impl Devices {
         self.state().protection.clone()
     }
 
-    pub(super) fn has_announced(&self, member: &MemberId, feature: u64) -> bool {
-        let features = self.state().features.get(member).copied();
-        features.is_some_and(|features| features & feature != 0)
+    pub(super) fn is_current(&self, member: &MemberId) -> bool {
+        self.state().current.contains(member)
     }
 
     /// Whether any member's relay can be reached from outside its network.
@@ -141,7 +140,7 @@ impl Devices {
         let mut members = engine.members();
         members.sort_by_cached_key(|member| member.name.as_str().to_lowercase());
         for member in members {
-            let is_outdated = !self.has_announced(&member.id, Capabilities::ADDRESSING);
+            let is_outdated = !self.is_current(&member.id);
             directory.add(&member, self.phones_of(member.id.as_str()), is_outdated);
         }
         directory

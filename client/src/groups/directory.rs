@@ -214,7 +214,7 @@ fn is_device_id(text: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use rand_core::OsRng;
+    use sealpost_engine::system_rng;
     use sealpost_protocol::key::DeviceSecrets;
 
     use super::*;
@@ -229,7 +229,7 @@ mod tests {
         fn new() -> Self {
             let mut directory = Directory::default();
             let mut add = |name: &str, phones: &[(&str, Option<u64>)], is_outdated| {
-                let keys = DeviceSecrets::generate(&mut OsRng).keys();
+                let keys = DeviceSecrets::generate(&mut system_rng()).keys();
                 let member = Member {
                     id: keys.signing.member_id(),
                     name: DeviceName::clean(name, &keys.signing),

@@ -47,7 +47,7 @@ mod tests {
 
     #[test]
     fn each_part_of_a_bad_invitation_has_its_own_word() {
-        let keys = DeviceSecrets::generate(&mut rand_core::OsRng).keys();
+        let keys = DeviceSecrets::generate(&mut sealpost_engine::system_rng()).keys();
         let invitation = Invitation {
             relay: Some(RelayAddress::new(keys.noise, "127.0.0.1", 40_000, 40_002).unwrap()),
             token: PairingToken::new(keys, PairingSecret::from_bytes([7; 32])),

@@ -3,7 +3,7 @@
 //! A group that was never used is not deleted but *retired*: it is hidden and marked as spare, and
 //! the next new group reuses its store. Callers of `create` and `join` hold the lifecycle lock.
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::group::Engine;
@@ -111,7 +111,7 @@ impl Groups {
         }
         let namespace = match spare.iter().find_map(|id| Namespace::parse(id).ok()) {
             Some(namespace) => namespace,
-            None => profile.new_namespace(&mut OsRng)?,
+            None => profile.new_namespace(&mut system_rng())?,
         };
         let group = namespace.as_str().to_owned();
         // Keep the group hidden until its relay is stored, so a crash can't list it without one.

@@ -12,7 +12,6 @@ use sealpost_engine::core::status::{Connection, Status};
 use sealpost_engine::internal::{FinishedUpload, MemberBacklog};
 use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::access::TokenHash;
-use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::transfer::TransferId;
 use sealpost_relay::InboxUsage;
@@ -172,20 +171,13 @@ impl Presence {
         if waiting.is_empty() {
             return Ok(waiting);
         }
-        // A member that hasn't announced files never downloads them.
-        let mut able = self.scope.engine.capabilities().await?;
-        able.retain(|_, stated| stated.features & Capabilities::FILES != 0);
         let now_ms = self.scope.context.now_ms();
         for (position, members) in &mut waiting {
             match self.upload(*position).await {
                 Ok(Upload::Unfinished) => {}
                 Ok(Upload::Finished(upload)) => members.retain(|member| {
                     let may_be_here = upload.relay == local.key && now_ms < upload.expires_at_ms;
-                    let token = upload
-                        .tokens
-                        .get(member)
-                        .filter(|_| able.contains_key(member));
-                    token.is_some_and(|token| {
+                    upload.tokens.get(member).is_some_and(|token| {
                         let is_here = local.holdings.awaits_release(&upload.id, token);
                         is_here.unwrap_or(may_be_here)
                     })
@@ -294,7 +286,7 @@ enum Upload {
     Stopped,
 }
 
-/// `stated` is the relay that the member's device info names, as the list doesn't for an old member.
+/// `stated` is the relay that the member's device info names, in case the list lacks it.
 fn reach(
     member: &Member,
     local: &LocalRelay,

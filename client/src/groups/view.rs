@@ -9,7 +9,7 @@ use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::{ConnectFailure, Connection, Status};
 use sealpost_engine::group::Engine;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::control_message::{Capabilities, RefusalReason};
+use sealpost_protocol::control_message::RefusalReason;
 
 use super::ListedPhone;
 use super::conversation::max_text_bytes;
@@ -291,8 +291,8 @@ fn member_view(member: &Member, is_me: bool, group: &GroupState, devices: &Devic
         added_by: known.added_by,
         added_at_ms: known.added_at_ms,
         last_message_at_ms: known.last_message_at_ms,
-        receives_files: is_me || devices.has_announced(&member.id, Capabilities::FILES),
-        applies_changes: is_me || devices.has_announced(&member.id, Capabilities::CONVERSATION),
+        receives_files: is_me || devices.is_current(&member.id),
+        applies_changes: is_me || devices.is_current(&member.id),
     }
 }
 

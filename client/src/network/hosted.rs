@@ -58,7 +58,7 @@ impl<'a> Hosts<'a> {
         let own_ports = self.embedded.web_ports().filter(|_| is_here);
         let mut web_ports = own_ports.unwrap_or_else(|| relay.web_ports.clone());
         if web_ports.is_empty() {
-            // An older host states no ports.
+            // A host need not state its ports.
             web_ports.push(WEB_PORT);
         }
         let is_at_member =

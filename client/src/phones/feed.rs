@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
+use sealpost_engine::system_rng;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::core::link::RowFailure;
 use sealpost_engine::core::phone_feed::{
@@ -655,7 +656,7 @@ impl Feed {
         let revision = self.revisions.entry(group.to_owned());
         let mut tail = phone_feed::annotated_tail(group, newest, annotations);
         if let Some(conversation) = &mut tail.annotations.conversation {
-            conversation.revision = *revision.or_insert_with(|| OsRng.next_u32());
+            conversation.revision = *revision.or_insert_with(|| system_rng().next_u32());
         }
         self.states.offer_tail(group, &tail);
         for message in older.iter().map(phone_feed::message) {

@@ -8,7 +8,8 @@ use std::io::ErrorKind;
 use std::net::TcpListener;
 use std::sync::Arc;
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
+use sealpost_engine::system_rng;
 use sealpost_engine::link::{LinkTrouble, Links};
 use sealpost_engine::profile::Profile;
 use sealpost_relay::{Relay, StartError};
@@ -258,7 +259,7 @@ async fn end_unknown_mailboxes(relay: &Relay, links: &Links) {
 
 fn draw_port() -> u16 {
     let width = u32::from(PORTS.end - PORTS.start);
-    let offset = u16::try_from(OsRng.next_u32() % width).unwrap_or_default();
+    let offset = u16::try_from(system_rng().next_u32() % width).unwrap_or_default();
     PORTS.start.saturating_add(offset)
 }
 

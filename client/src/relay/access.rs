@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::key::NoiseSecret;
@@ -102,7 +102,7 @@ impl EmbeddedRelay {
             return Err(AccessError::NameTaken.into());
         }
         self.operate(move |operator, _, now_ms| {
-            let token = AccessToken::generate(&mut OsRng);
+            let token = AccessToken::generate(&mut system_rng());
             Ok(NewAccessToken {
                 name: operator.add_token(&name, &token, Quota::default(), now_ms)?,
                 access_token: token.to_text(),
@@ -167,7 +167,7 @@ fn keep_unknown_devices(operator: &Operator, name: &str, now_ms: u64) -> Result<
     let name = names.find(|name| !taken.contains(name)).unwrap_or_default();
     let mut quota = Quota::default();
     quota.devices = u32::try_from(keys.len()).unwrap_or(u32::MAX);
-    operator.add_token(&name, &AccessToken::generate(&mut OsRng), quota, now_ms)?;
+    operator.add_token(&name, &AccessToken::generate(&mut system_rng()), quota, now_ms)?;
     operator.register(&name, &keys)
 }
 

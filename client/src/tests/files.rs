@@ -23,7 +23,8 @@ use std::fs;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
+use sealpost_engine::system_rng;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::{until, until_async, until_some};
@@ -116,7 +117,7 @@ impl Scene {
     /// Writes a file of random bytes.
     fn file(&self, name: &str, size: usize) -> (PathBuf, Vec<u8>) {
         let mut bytes = vec![0; size];
-        OsRng.fill_bytes(&mut bytes);
+        system_rng().fill_bytes(&mut bytes);
         (self.file_with(name, &bytes), bytes)
     }
 

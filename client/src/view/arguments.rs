@@ -1,6 +1,7 @@
 //! The argument and result types of the API's commands.
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
+use sealpost_engine::system_rng;
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 use zeroize::{Zeroize, ZeroizeOnDrop};
@@ -519,6 +520,6 @@ pub(crate) fn read_client_id(text: &str) -> Result<[u8; 16], Error> {
 /// A fresh id for a message, to be used again in a retry.
 pub fn new_client_id() -> String {
     let mut id = [0; 16];
-    OsRng.fill_bytes(&mut id);
+    system_rng().fill_bytes(&mut id);
     hex::encode(id)
 }

@@ -60,12 +60,10 @@ pub enum ProtectionState {
     Protected,
     /// The devices haven't exchanged keys yet.
     Waiting,
-    /// The other device runs a version without forward secrecy.
+    /// The other device needs an update.
     TooOld,
     /// The other device hasn't confirmed a new key, so the old one can't be erased.
     Unconfirmed,
-    /// The program on this computer doesn't use forward secrecy.
-    Off,
     /// This computer can't tell.
     Unknown,
 }

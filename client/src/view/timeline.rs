@@ -325,11 +325,11 @@ impl From<SendFailure> for FailureReason {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use rand_core::OsRng;
+    use sealpost_engine::system_rng;
     use sealpost_protocol::key::DeviceSecrets;
 
     fn to(state: EngineState) -> Delivery {
-        let member = DeviceSecrets::generate(&mut OsRng)
+        let member = DeviceSecrets::generate(&mut system_rng())
             .keys()
             .signing
             .member_id();

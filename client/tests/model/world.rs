@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_client::Mode;
 use sealpost_client::view::{CreateGroup, SetDeviceName};
 use sealpost_protocol::body::{Body, BodyKind};

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_client::view::CreateGroup;
 use sealpost_protocol::envelope::{MessageTag, Received};
 use sealpost_testkit::TestClock;

@@ -7,7 +7,7 @@
 use std::io::{BufWriter, Write};
 use std::path::Path;
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use sealpost_protocol::body::Body;
 use sealpost_protocol::transfer::{FileOffer, safe_name};
 use tokio::runtime::Handle;
@@ -104,7 +104,7 @@ impl<'a> BackupWriter<'a> {
         self,
         path: &Path,
         passphrase: &str,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<Written, BackupError> {
         let (is_incomplete, progress) = (self.contents.left_out > 0, self.progress);
         let place = Place::of(path)?;
@@ -129,7 +129,7 @@ impl<'a> BackupWriter<'a> {
         mut self,
         to: impl Write,
         passphrase: &str,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<Written, BackupError> {
         if self.contents.groups.len() > GROUPS_MAX {
             return Err(BackupError::TooManyGroups);

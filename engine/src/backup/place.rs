@@ -9,7 +9,7 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 
 use super::BackupError;
 use super::seal::MAGIC;
@@ -81,7 +81,7 @@ impl Place {
         }
     }
 
-    fn unfinished(&self, rng: &mut (impl RngCore + CryptoRng)) -> PathBuf {
+    fn unfinished(&self, rng: &mut impl CryptoRng) -> PathBuf {
         let mut name = self.name.clone();
         name.push(format!(".{:0DIGITS$x}{UNFINISHED}", rng.next_u64()));
         self.folder.join(name)
@@ -110,7 +110,7 @@ pub(crate) struct Unfinished {
 impl Unfinished {
     pub(crate) fn start(
         place: &Place,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<Self, BackupError> {
         let path = place.unfinished(rng);
         let file = durable_file::private()

@@ -9,8 +9,9 @@ use std::fs::{self, File};
 use std::io::{BufReader, Read};
 use std::path::{Path, PathBuf};
 
-use rand_core::{CryptoRng, OsRng, RngCore};
+use rand_core::{CryptoRng};
 
+use crate::os::system_rng;
 use super::record::read;
 use super::seal::Opener;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
@@ -52,7 +53,7 @@ pub fn restore(
     path: &Path,
     passphrase: &str,
     progress: &Progress,
-    rng: &mut (impl RngCore + CryptoRng),
+    rng: &mut impl CryptoRng,
 ) -> Result<Restored, BackupError> {
     let is_file = fs::metadata(path).map(|found| found.is_file());
     if !is_file.map_err(BackupError::of_reading)? {
@@ -76,7 +77,7 @@ pub fn restore_stream(
     from: impl Read,
     passphrase: &str,
     progress: &Progress,
-    rng: &mut (impl RngCore + CryptoRng),
+    rng: &mut impl CryptoRng,
 ) -> Result<Restored, BackupError> {
     // An earlier one that couldn't be put in place comes first: there is room for one.
     profile.finish_restore()?;
@@ -103,7 +104,7 @@ pub(crate) fn restore_plaintext(
         Staging::start(profile, key_store)?,
         Opener::of_plaintext(plaintext),
     );
-    let (restored, plan) = staging.fill(opener, &Progress::default(), &mut OsRng)?;
+    let (restored, plan) = staging.fill(opener, &Progress::default(), &mut system_rng())?;
     staging.commit(&restored.groups, &plan)?;
     Ok(restored)
 }
@@ -158,7 +159,7 @@ impl<'a> Staging<'a> {
         &self,
         mut from: Opener<impl Read>,
         progress: &Progress,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<(Restored, Plan), BackupError> {
         let Kind::Profile(head) = read(&mut from)? else {
             return Err(BackupError::Damaged);
@@ -213,7 +214,7 @@ impl<'a> Staging<'a> {
     fn make_group(
         &self,
         group: &GroupPart,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<(Namespace, HistoryWriter), BackupError> {
         let namespace = self.profile.new_namespace(rng)?;
         let keys = GroupKeys::generate(rng);

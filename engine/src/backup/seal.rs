@@ -11,7 +11,7 @@ use std::io::{Read, Write};
 
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Key};
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use zeroize::Zeroizing;
 
 use super::BackupError;
@@ -65,7 +65,7 @@ impl<W: Write> Sealer<W> {
     pub(super) fn start(
         to: W,
         passphrase: &str,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<Self, BackupError> {
         Self::start_at(Cost::USUAL, to, passphrase, rng)
     }
@@ -74,7 +74,7 @@ impl<W: Write> Sealer<W> {
         cost: Cost,
         mut to: W,
         passphrase: &str,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<Self, BackupError> {
         let mut salt = [0; SALT_BYTES];
         rng.fill_bytes(&mut salt);

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::SeedableRng;
+use rand_core::{SeedableRng};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::message_id::MessageId;
@@ -120,7 +120,7 @@ fn text(number: u32, own: bool) -> NewMessage {
 /// an issue, and a name.
 fn make_group(home: &Home, profile: &Profile, name: &str, count: u32) -> Namespace {
     let mut rng = ChaCha20Rng::seed_from_u64(u64::from(count));
-    let namespace = profile.new_namespace(&mut rand_core::OsRng).unwrap();
+    let namespace = profile.new_namespace(&mut crate::os::system_rng()).unwrap();
     let keys = GroupKeys::generate(&mut rng);
     let item = KeyItemName::group(&profile.id(), &namespace);
     home.keys.save(&item, &keys.encode(&profile.id())).unwrap();
@@ -172,7 +172,7 @@ async fn back_up_with(
     let (to, runtime) = (to.to_owned(), Handle::current());
     let made = tokio::task::spawn_blocking(move || {
         let writer = BackupWriter::new(&contents, &[], &progress, &runtime);
-        let written = writer.write_file(&to, PASSPHRASE, &mut rand_core::OsRng);
+        let written = writer.write_file(&to, PASSPHRASE, &mut crate::os::system_rng());
         written.map(|written| written.counts)
     });
     let made = made.await.unwrap();
@@ -189,7 +189,7 @@ fn restore_into(home: &Home, profile: &Profile, from: &Path) -> Result<Restored,
         from,
         PASSPHRASE,
         &Progress::default(),
-        &mut rand_core::OsRng,
+        &mut crate::os::system_rng(),
     )
 }
 

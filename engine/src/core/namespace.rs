@@ -3,7 +3,7 @@
 //! A namespace selects one identity and at most one group. It is chosen by this program, reveals
 //! nothing about its group, and is safe as part of a file name on every platform.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 
 /// Longest namespace, in bytes.
 pub const NAMESPACE_BYTES_MAX: usize = 64;
@@ -39,7 +39,7 @@ impl Namespace {
     /// Generates the namespace for a profile's `place`-th group. The numeric prefix sorts groups by
     /// creation, and the random suffix stops a new group from reusing a deleted group's name.
     #[must_use]
-    pub fn fresh(place: u32, rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn fresh(place: u32, rng: &mut impl CryptoRng) -> Self {
         let mut random = [0_u8; 16];
         rng.fill_bytes(&mut random);
         let letters = random
@@ -69,7 +69,7 @@ redacted_debug!(Namespace);
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha20Rng;
-    use rand_core::SeedableRng;
+    use rand_core::{SeedableRng};
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! The identifier of a profile.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 
 /// The random id of a profile, which ties entries in the key store to the profile's directory.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -3,7 +3,6 @@
 use std::sync::Mutex;
 
 use futures_util::FutureExt as _;
-use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_testkit::wait::{until, until_async, within};
@@ -11,6 +10,7 @@ use sealpost_testkit::{TestClock, TestRelay};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 
+use crate::os::system_rng;
 use super::*;
 use crate::core::group::relays::relay_list::Hosting;
 use crate::core::namespace::Namespace;
@@ -111,7 +111,7 @@ impl Stage {
         let engine = Engine::builder(OpenOptions {
             directory: folder.path().to_owned(),
             namespace: Namespace::parse("g1").unwrap(),
-            profile_id: ProfileId::generate(&mut OsRng),
+            profile_id: ProfileId::generate(&mut system_rng()),
             relay: Some(given),
             device_name: "Laptop".to_owned(),
             key_store: Arc::new(MemoryStore::new()),

@@ -36,10 +36,11 @@ use std::sync::Arc;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
-use rand_core::OsRng;
 use sealpost_protocol::pairing_words::pairing_words;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
+
+use crate::os::system_rng;
 
 pub(crate) use self::call::{ActorHandle, Routes};
 use self::call::{Answer, Flushed, Input, Query, Shared, StoredCall};
@@ -232,7 +233,7 @@ impl Actor {
             .next_wakeup()
             .is_some_and(|due| due <= now_ms)
         {
-            self.group.device.handle_wakeup(now_ms, &mut OsRng);
+            self.group.device.handle_wakeup(now_ms, &mut system_rng());
         }
         self.finish(batch);
         self.expire();
@@ -326,7 +327,7 @@ impl Actor {
         let now_ms = self.clock.now_ms();
         let device = &mut self.group.device;
         match input {
-            Input::Call(call) => return Some(call(device, now_ms, &mut OsRng)),
+            Input::Call(call) => return Some(call(device, now_ms, &mut system_rng())),
             Input::HandlerSet(is_set) => device.handle_handler_set(is_set),
             Input::KeepReceiving => device.handle_receiving(Receiving::Always),
             Input::HandlerDone {
@@ -429,7 +430,7 @@ impl Actor {
         let step = self
             .group
             .device
-            .drain(now_ms, &mut OsRng, &self.group.store);
+            .drain(now_ms, &mut system_rng(), &self.group.store);
         let is_awaited = !answers.is_empty() || self.has_unsynced_send;
         let committed = match step.holds_only_push_outcomes() && !is_awaited {
             true => self.group.store.apply_without_sync(&step.changes),

@@ -11,7 +11,7 @@
 //! `[32]` · signing seed `[32]`) per identity; that of a relay is its secret `[32]`, that of the
 //! links and that of the wormholes their database key `[32]`.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use sealpost_protocol::key::{DeviceSecrets, NoiseSecret, SigningSecret};
 use zeroize::Zeroizing;
 
@@ -218,7 +218,7 @@ pub struct Identity {
 impl Identity {
     /// Makes a fresh identity.
     #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn generate(rng: &mut impl CryptoRng) -> Self {
         Self {
             id: IdentityId::generate(rng),
             secrets: DeviceSecrets::generate(rng),
@@ -240,7 +240,7 @@ pub struct GroupKeys {
 impl GroupKeys {
     /// Makes the keys of a new group: a database key and one identity.
     #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn generate(rng: &mut impl CryptoRng) -> Self {
         let mut database_key = Zeroizing::new([0; 32]);
         rng.fill_bytes(database_key.as_mut());
         Self {
@@ -347,7 +347,7 @@ impl GroupKeys {
         &mut self,
         in_use: &IdentityId,
         secrets: DeviceSecrets,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> IdentityId {
         self.keep_only(in_use);
         let id = IdentityId::generate(rng);
@@ -378,7 +378,7 @@ fn take_identity(payload: &mut &[u8]) -> Result<Identity, KeyStoreError> {
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha20Rng;
-    use rand_core::SeedableRng;
+    use rand_core::{SeedableRng};
 
     use super::*;
 

@@ -19,9 +19,10 @@ use std::sync::Mutex;
 
 use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
-use rand_core::{OsRng, RngCore};
+use rand_core::{Rng};
 use zeroize::Zeroizing;
 
+use crate::os::system_rng;
 use super::layout::{check, checked, take, take_slice, take_u32};
 use super::passphrase::{self, Cost, NoKey};
 use super::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
@@ -234,7 +235,7 @@ impl ItemFile {
             }
             Protection::Passphrase { cost, salt, key } => {
                 let mut nonce = [0; 12];
-                OsRng.fill_bytes(&mut nonce);
+                system_rng().fill_bytes(&mut nonce);
                 bytes.extend_from_slice(&[FORMAT, SEALED]);
                 for number in [cost.memory_kib, cost.passes, cost.lanes] {
                     bytes.extend_from_slice(&number.to_be_bytes());
@@ -273,7 +274,7 @@ impl Protection {
     /// The protection of a file that is written today.
     fn new(passphrase: &str) -> Result<Self, KeyStoreError> {
         let mut salt = [0; 16];
-        OsRng.fill_bytes(&mut salt);
+        system_rng().fill_bytes(&mut salt);
         Ok(Self::Passphrase {
             cost: Cost::USUAL,
             salt,
@@ -408,7 +409,7 @@ fn refuse_exposed(path: &Path) -> Result<(), KeyStoreError> {
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha20Rng;
-    use rand_core::SeedableRng;
+    use rand_core::{SeedableRng};
 
     use super::*;
     use crate::core::namespace::Namespace;

@@ -25,9 +25,10 @@ use std::sync::Arc;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
-use rand_core::OsRng;
 use sealpost_protocol::link::key::Direction;
 use tokio::sync::oneshot;
+
+use crate::os::system_rng;
 
 pub(super) use self::call::ActorHandle;
 use self::call::LinkInput;
@@ -222,13 +223,13 @@ impl Actor {
             entry.failure = failure;
             let name = entry.of.name.clone();
             self.feed_link(&name, |link| {
-                link.handle_answer(id, answer, now_ms, &mut OsRng)
+                link.handle_answer(id, answer, now_ms, &mut system_rng())
             });
         } else if let Some(entry) = self.pairings.values_mut().find(|one| has_run(&one.traffic)) {
             entry.failure = failure;
             let name = entry.of.name.clone();
             self.feed_pairing(&name, |pairing, now_ms| {
-                pairing.handle_answer(id, answer, now_ms, &mut OsRng);
+                pairing.handle_answer(id, answer, now_ms, &mut system_rng());
             });
         } else if let Some(place) = self.erasing.iter().position(|one| has_run(&one.traffic)) {
             self.take_erased(place, id, answer);
@@ -272,7 +273,7 @@ impl Actor {
     fn feed_watch(&mut self, name: &LinkName, direction: Direction, event: WatchEvent) {
         let now_ms = self.now_ms;
         self.feed_link(name, |link| {
-            link.handle_watch(direction, event, now_ms, &mut OsRng)
+            link.handle_watch(direction, event, now_ms, &mut system_rng())
         });
     }
 
@@ -324,7 +325,7 @@ impl Actor {
     fn hurry_those(&mut self, is_meant: impl Fn(Option<&str>) -> bool) {
         let now_ms = self.now_ms;
         for name in self.names_where(|entry| is_meant(entry.relay())) {
-            self.feed_link(&name, |link| link.handle_online(now_ms, &mut OsRng));
+            self.feed_link(&name, |link| link.handle_online(now_ms, &mut system_rng()));
         }
         for name in self.pairings_where(|entry| is_meant(entry.of.relay.as_deref())) {
             self.feed_pairing(&name, LinkPairing::handle_online);
@@ -337,7 +338,7 @@ impl Actor {
         let now_ms = self.now_ms;
         for name in self.names_where(|_| true) {
             self.feed_link(&name, |link| {
-                link.set_visible(is_watching, now_ms, &mut OsRng)
+                link.set_visible(is_watching, now_ms, &mut system_rng())
             });
         }
     }
@@ -346,7 +347,7 @@ impl Actor {
         let now_ms = self.now_ms;
         let is_due = |timer: Option<u64>| timer.is_some_and(|due| due <= now_ms);
         for name in self.names_where(|entry| is_due(entry.next_timer())) {
-            self.feed_link(&name, |link| link.handle_timer(now_ms, &mut OsRng));
+            self.feed_link(&name, |link| link.handle_timer(now_ms, &mut system_rng()));
         }
         for name in self.pairings_where(|entry| is_due(entry.next_timer())) {
             self.feed_pairing(&name, LinkPairing::handle_timer);

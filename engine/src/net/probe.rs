@@ -83,7 +83,6 @@ const fn failed(failure: ConnectFailure) -> Connection {
 
 #[cfg(test)]
 mod tests {
-    use rand_core::OsRng;
     use sealpost_protocol::channel::{
         ExpectPushHello, ExpectReceiveHello, PUSH_HELLO_BYTES, RECEIVE_HELLO_BYTES,
     };
@@ -93,6 +92,7 @@ mod tests {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
 
+    use crate::os::system_rng;
     use super::*;
 
     /// Accepts one connection and replies to its hello with `answer(hello)`. Returns the port.
@@ -119,7 +119,7 @@ mod tests {
         move |hello| {
             let hello = hello.get(PREFIX_BYTES + 2..).unwrap();
             let expected =
-                ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &secret, &mut OsRng).unwrap();
+                ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &secret, &mut system_rng()).unwrap();
             expected.handle_hello(hello).unwrap().1
         }
     }
@@ -157,7 +157,7 @@ mod tests {
             move |hello: Vec<u8>| {
                 let hello = hello.get(PREFIX_BYTES + 2..).unwrap();
                 let expected =
-                    ExpectPushHello::with_prefix(Prefix::SEALPOST, &secret, &mut OsRng).unwrap();
+                    ExpectPushHello::with_prefix(Prefix::SEALPOST, &secret, &mut system_rng()).unwrap();
                 expected.handle_hello(hello).unwrap().1
             }
         };

@@ -16,11 +16,12 @@ use std::time::SystemTime;
 
 use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
+use crate::os::system_rng;
 use super::{Profile, database_path};
 use crate::core::namespace::Namespace;
 use crate::db::file::beside;
@@ -120,7 +121,7 @@ impl NameIndex {
 
     fn write(&self) -> io::Result<()> {
         let mut nonce = [0; NONCE_BYTES];
-        OsRng.fill_bytes(&mut nonce);
+        system_rng().fill_bytes(&mut nonce);
         let plain = serde_json::to_vec(&self.entries)?;
         let sealed = self.cipher.encrypt(&nonce.into(), plain.as_slice());
         let bytes = [

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::OsRng;
 use sealpost_protocol::conversation::FileNoticeKind;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::transfer::{OfferProof, TransferId, UploadSecret};
 
+use crate::os::system_rng;
 use super::handle::Transfer;
 use super::records::Durability;
 use super::{TransferError, Transfers};
@@ -184,7 +184,7 @@ impl Transfer {
     }
 
     async fn ask(&self, member: &MemberId, first_chunk: u32) -> Result<(), TransferError> {
-        let (secret, me) = (UploadSecret::generate(&mut OsRng), self.group.engine.me());
+        let (secret, me) = (UploadSecret::generate(&mut system_rng()), self.group.engine.me());
         let request = FileNoticeKind::Request {
             proof: OfferProof::new(&self.offer.access, &me.keys.signing, &secret.id()),
             secret,

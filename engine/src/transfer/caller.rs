@@ -8,11 +8,12 @@ use std::io;
 use std::path::PathBuf;
 
 use prost::Message;
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::limit::LISTING_BYTES_MAX;
 use sealpost_protocol::transfer::FileAttributes;
 use sealpost_protocol::transfer::Listing;
 
+use crate::os::system_rng;
 use super::folder::Modes;
 use super::payload::partial::{Partial, Save};
 use super::saving::SaveKind;
@@ -221,7 +222,7 @@ impl CallerSave {
         completed.map_err(|error| fault(&error, &destination, save.current_path()))?;
         let published = save.publish_all();
         let (names, changes) = published.map_err(|error| fault(&error, &destination, None))?;
-        let id = format!("{:016x}", OsRng.next_u64());
+        let id = format!("{:016x}", system_rng().next_u64());
         let finished = FinishedSave::new(id, destination, names).with_fingerprint();
         Ok((finished, changes))
     }

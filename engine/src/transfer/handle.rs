@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::conversation::MessageRef;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
@@ -12,6 +12,7 @@ use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio_util::task::TaskTracker;
 
+use crate::os::system_rng;
 use super::job::Job;
 use super::reading::Sealing;
 use super::rebuilding::SavedCopy;
@@ -406,7 +407,7 @@ impl Transfer {
         // Delete obsolete data first, so that a full disk has room for the new record.
         if record.destination != before.destination {
             record.names.clear();
-            record.partial_label = format!("{:016x}", OsRng.next_u64());
+            record.partial_label = format!("{:016x}", system_rng().next_u64());
             self.storage.remove_count(Count::Saved)?;
             self.live().saved = 0;
             if let Some(destination) = &before.destination {

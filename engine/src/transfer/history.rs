@@ -7,12 +7,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prost::Message as _;
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::name::DeviceName;
 
+use crate::os::system_rng;
 use super::sending::{Prepared, SendOptions};
 use super::{Item, Spool, State, Status, TransferError, Transfers, blocking, joined, storage};
 use crate::core::backup_record::MessagePart;
@@ -75,7 +76,7 @@ impl Transfers {
                 return Ok(0);
             }
             let mut id = [0; _];
-            OsRng.fill_bytes(&mut id);
+            system_rng().fill_bytes(&mut id);
             let creating = group.creating.lock().await;
             group.begin_creating().await?;
             let (label, name) = (storage::label(&to, &id), "history".to_owned());

@@ -8,10 +8,10 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use prost::Message as _;
-use rand_core::OsRng;
 use sealpost_protocol::body::Body;
 use sealpost_protocol::transfer::ChunkSealer;
 
+use crate::os::system_rng;
 use super::TransferError;
 use super::handle::Transfer;
 use super::history::READ_BYTES;
@@ -93,7 +93,7 @@ impl Transfer {
         };
         self.storage.replace_chunks(|index, chunk| {
             self.group.check_open()?;
-            sealer.seal(index, chunk, &mut OsRng, read)
+            sealer.seal(index, chunk, &mut system_rng(), read)
         })
     }
 }

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::conversation::FileNoticeKind;
 use tokio::sync::MutexGuard;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
+use crate::os::system_rng;
 use super::handle::Transfer;
 use super::records::Durability;
 use super::slots::{Origin, Slot};
@@ -130,7 +131,7 @@ impl Transfer {
             // A download outlives its offer's expiry, because members can upload the files again.
             let is_download = matches!(task, Task::Fetch(_) | Task::Save) && self.message.is_some();
             let is_expired = self.is_expired() && !is_download;
-            let mut after = |fault| retries.after(task, fault, is_expired, OsRng.next_u64());
+            let mut after = |fault| retries.after(task, fault, is_expired, system_rng().next_u64());
             let outcome = match result.map_err(&mut after) {
                 Ok(()) | Err(Next::Done) => Ok(()),
                 Err(Next::Fail(failure)) => Err(failure),

@@ -57,15 +57,8 @@ impl Group {
                 shared: None,
             });
         }
-        let (members, now_ms) = (self.engine.members(), self.engine.now_ms());
         let ranked = self.engine.actor().query(move |_, device| {
-            let is_old = |member: &SigningPublic| !device.follows_relays(member, now_ms);
-            let member = member.or_else(|| members.iter().map(|one| one.keys.signing).find(is_old));
-            let shared = member.and_then(|member| {
-                device
-                    .last_heard_on(&member)
-                    .or(device.home().filter(|_| is_old(&member)))
-            });
+            let shared = member.and_then(|member| device.last_heard_on(&member));
             let own = relays.iter().find(|relay| relay.is_own_stand_in());
             let is_own_relay_used = own.is_some_and(|own| device.is_answering_on(own.key));
             let relays = Placement {
@@ -87,26 +80,6 @@ impl Group {
     ) -> Result<OpenUpload, Fault> {
         self.open_on(self.candidates(spec.member, started).await?, spec)
             .await
-    }
-
-    /// Opens an upload on an old member's relay. Returns `None` if there is no such relay besides
-    /// `done_on`, or if it will never accept the upload.
-    pub(super) async fn open_for_old_member(
-        &self,
-        spec: &UploadSpec,
-        done_on: NoisePublic,
-    ) -> Result<Option<OpenUpload>, Fault> {
-        let Candidates { mut relays, shared } = self.candidates(None, None).await?;
-        relays.retain(|relay| Some(relay.key) == shared && relay.key != done_on);
-        match relays.first() {
-            None => Ok(None),
-            // Waiting for a timeout would keep other transfers from this one's slot.
-            Some(relay) if relay.is_down() => Err(Fault::Connection),
-            Some(_) => match self.open_on(Candidates { relays, shared }, spec).await {
-                Err(fault) if fault.is_permanent() => Ok(None),
-                opened => opened.map(Some),
-            },
-        }
     }
 
     async fn open_on(

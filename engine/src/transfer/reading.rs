@@ -3,9 +3,9 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use rand_core::OsRng;
 use sealpost_protocol::transfer::{ChunkSealer, Listing, TransferSeed};
 
+use crate::os::system_rng;
 use super::handle::Transfer;
 use super::source::Source;
 use super::{TransferError, Transfers, blocking};
@@ -30,7 +30,7 @@ impl Sealing {
 
     pub(super) fn seal(&self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
         let read = |offset, content: &mut [u8]| Ok(self.source.read_at(offset, content)?);
-        self.sealer.seal(index, chunk, &mut OsRng, read)
+        self.sealer.seal(index, chunk, &mut system_rng(), read)
     }
 }
 

@@ -9,12 +9,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::extension::{Rejection, Request};
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 
+use crate::os::system_rng;
 use super::connecting::connect;
 use super::records::Durability;
 use super::{Group, TransferError};
@@ -128,7 +129,7 @@ impl Group {
         while let Some(relay) = self.relay(key) {
             let sent = self.send_requests(&relay).await;
             let next =
-                sent.map_err(|fault| retries.after(Task::Withdraw, fault, false, OsRng.next_u64()));
+                sent.map_err(|fault| retries.after(Task::Withdraw, fault, false, system_rng().next_u64()));
             let Err(Next::Retry(_, delay_ms)) = next else {
                 return;
             };

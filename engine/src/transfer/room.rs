@@ -122,15 +122,12 @@ impl Group {
         .await
     }
 
-    /// Returns the uploads for each member that doesn't answer, and could ask for them later.
+    /// Returns the uploads for each member that doesn't answer. It can ask for them later.
     async fn releasable(&self) -> Result<Vec<(SigningPublic, TransferId)>, TransferError> {
         let found = self.engine.actor().query(|store, device| {
-            let (unanswering, mut found) = (device.unanswering_members(), Vec::new());
-            for (member, stated) in device.capabilities() {
-                if unanswering.contains_key(&member)
-                    && stated.features & Capabilities::FILE_NOTICES != 0
-                    && let Some(key) = member.signing_key()
-                {
+            let mut found = Vec::new();
+            for member in device.unanswering_members().keys() {
+                if let Some(key) = member.signing_key() {
                     found.extend(store.releasable_for(&key)?.into_iter().map(|id| (key, id)));
                 }
             }

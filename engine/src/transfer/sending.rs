@@ -5,7 +5,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::OsRng;
 use sealpost_protocol::extension::RelayInfo;
 use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::limit::{CAPTION_BYTES_MAX, THUMBNAIL_BYTES_MAX, TRANSFER_LIFE_MS};
@@ -14,6 +13,7 @@ use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::{EntrySet, FileOffer, Thumbnail, TransferAccess, TransferSeed};
 use tokio::time::{Instant, timeout};
 
+use crate::os::system_rng;
 use super::parallel::for_each_index;
 use super::reading::Sealing;
 use super::records::Record;
@@ -443,7 +443,7 @@ impl Group {
         limits: Option<RelayInfo>,
         options: SendOptions,
     ) -> Result<Prepared, TransferError> {
-        let seed = TransferSeed::generate(&mut OsRng);
+        let seed = TransferSeed::generate(&mut system_rng());
         let (source, findings) = match options.is_packed {
             true => caller::unpack(items)?,
             false => Source::scan_for_sending(items, options.skips_unreadable)?,

@@ -6,11 +6,12 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::conversation::{FileAnswer, FileNotice, FileNoticeKind};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, OfferProof};
 
+use crate::os::system_rng;
 use super::handle::Transfer;
 use super::placing::UploadSpec;
 use super::slots::Origin;
@@ -55,7 +56,7 @@ impl Transfers {
         let (mut routes, mut retries) = (self.group.engine.actor().routes(), Retries::default());
         let mut has_answered = false;
         while let Err(fault) = self.try_serve(request, &mut has_answered).await {
-            let next = retries.after(Task::Upload, fault, false, OsRng.next_u64());
+            let next = retries.after(Task::Upload, fault, false, system_rng().next_u64());
             let Next::Retry(_, delay_ms) = next else {
                 // If this can't be stored, the request is handled again after a restart.
                 drop(self.group.answer(request, FileAnswer::Unavailable).await);

@@ -20,12 +20,13 @@ use std::path::{Path, PathBuf};
 
 use chacha20poly1305::aead::Aead as _;
 use chacha20poly1305::{KeyInit as _, XChaCha20Poly1305};
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::label::TRANSFER_RECORD;
 use sealpost_protocol::transfer::{ChunkStamp, Layout, TransferAccess};
 use sha2::{Digest as _, Sha256};
 
+use crate::os::system_rng;
 use super::TransferError;
 use crate::core::group::message::AppMessageId;
 use crate::core::transfer::Failure;
@@ -286,7 +287,7 @@ impl Storage {
 
     pub(super) fn seal(&self, plain: &[u8]) -> Result<Vec<u8>, TransferError> {
         let mut nonce = [0; NONCE_BYTES];
-        OsRng.fill_bytes(&mut nonce);
+        system_rng().fill_bytes(&mut nonce);
         let sealed = self.cipher.encrypt(&nonce.into(), plain);
         Ok([&nonce[..], &sealed.map_err(|_| Failure::Storage)?].concat())
     }

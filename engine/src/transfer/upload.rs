@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use futures_util::future::OptionFuture;
-use rand_core::OsRng;
 use sealpost_protocol::extension::{Request, Response};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::transfer::PayloadKey;
 
+use crate::os::system_rng;
 use super::handle::Transfer;
 use super::placing::{OpenUpload, UploadSpec};
 use super::relay::unexpected;
@@ -36,29 +36,7 @@ impl Transfer {
         let open = self.group.open_upload(&spec, self.started_on()).await?;
         self.erase_deleted().await?;
         let purpose = Purpose::First { is_just_sealed };
-        let relay = self.run_upload(&spec, open, purpose).await?;
-        self.repeat_for_old_member(&spec, relay).await
-    }
-
-    /// Repeats an upload that has ended on `done_on`, if an old member uses another relay. Such a
-    /// member can't ask for files, so the upload stays pending while its relay is unreachable.
-    async fn repeat_for_old_member(
-        self: &Arc<Self>,
-        spec: &UploadSpec,
-        done_on: NoisePublic,
-    ) -> Result<(), Fault> {
-        if self.is_history || self.addressed.is_some() || self.is_expired() {
-            return Ok(());
-        }
-        let Some(open) = self.group.open_for_old_member(spec, done_on).await? else {
-            return Ok(());
-        };
-        let purpose = Purpose::First {
-            is_just_sealed: false,
-        };
-        let wanted = open.relay;
-        let reached = self.run_upload(spec, open, purpose).await?;
-        (reached == wanted).then_some(()).ok_or(Fault::Connection)
+        self.run_upload(&spec, open, purpose).await
     }
 
     /// The relay that has the beginning of the upload. Without a record of it, that is home.
@@ -86,7 +64,7 @@ impl Transfer {
         spec: &UploadSpec,
         mut open: OpenUpload,
         purpose: Purpose<'_>,
-    ) -> Result<NoisePublic, Fault> {
+    ) -> Result<(), Fault> {
         loop {
             if matches!(purpose, Purpose::First { .. }) {
                 self.record_relay(open.relay).await;
@@ -99,7 +77,7 @@ impl Transfer {
             let moved = self.group.move_upload(spec, relay, session.activity());
             open = tokio::select! {
                 biased;
-                sent = self.send_chunks(session, stored, purpose) => return sent.map(|()| relay),
+                sent = self.send_chunks(session, stored, purpose) => return sent,
                 moved = moved => moved?,
             };
         }
@@ -171,7 +149,7 @@ impl Transfer {
         } else {
             self.read_verified(first + index, &mut buffer)?;
         }
-        let key = PayloadKey::seal(&mut buffer, &mut OsRng)?;
+        let key = PayloadKey::seal(&mut buffer, &mut system_rng())?;
         Ok((Request::PutChunk { index, key }, buffer))
     }
 }

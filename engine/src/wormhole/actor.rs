@@ -23,9 +23,10 @@ use std::sync::Arc;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
-use rand_core::OsRng;
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, oneshot};
+
+use crate::os::system_rng;
 
 pub(super) use self::call::ActorHandle;
 use self::call::WormholeInput;
@@ -167,7 +168,7 @@ impl Actor {
             WormholeInput::Frame { run, text } => {
                 self.room.add_permits(connection::room_of(&text));
                 self.feed(run, |machine, now_ms| {
-                    machine.wormhole.handle_frame(&text, now_ms, &mut OsRng);
+                    machine.wormhole.handle_frame(&text, now_ms, &mut system_rng());
                 });
             }
             WormholeInput::Lost { run, failure } => self.lost(run, failure),
@@ -193,7 +194,7 @@ impl Actor {
         self.feed(run, |machine, now_ms| {
             machine.connection = None;
             machine.failure = failure;
-            machine.wormhole.handle_lost(now_ms, &mut OsRng);
+            machine.wormhole.handle_lost(now_ms, &mut system_rng());
         });
     }
 
@@ -203,12 +204,12 @@ impl Actor {
     }
 
     /// Ends the backoff and gives every machine the same input.
-    fn retry_all(&mut self, feed: impl Fn(&mut Wormhole, u64, &mut OsRng)) {
+    fn retry_all(&mut self, feed: impl Fn(&mut Wormhole, u64, &mut system_rng())) {
         let now_ms = self.now_ms();
         self.backoff.hurry();
         for entry in self.wormholes.values_mut() {
             for machine in entry.machines_mut() {
-                feed(&mut machine.wormhole, now_ms, &mut OsRng);
+                feed(&mut machine.wormhole, now_ms, &mut system_rng());
             }
             entry.is_fed = true;
         }
@@ -234,7 +235,7 @@ impl Actor {
         for entry in self.wormholes.values_mut() {
             if entry.next_timer().is_some_and(|due_ms| due_ms <= now_ms) {
                 for machine in entry.machines_mut() {
-                    machine.wormhole.handle_timer(now_ms, &mut OsRng);
+                    machine.wormhole.handle_timer(now_ms, &mut system_rng());
                 }
                 entry.is_fed = true;
             }

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use rand_core::OsRng;
 use sealpost_protocol::wormhole::code::Nameplate;
 use sealpost_protocol::wormhole::frame::{ClientFrame, LIST_REQUEST, ServerFrame};
 use sealpost_protocol::wormhole::{Application, Side};
 use tokio::time::timeout;
 
+use crate::os::system_rng;
 use super::socket::connect;
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::net::text_socket::Incoming;
@@ -25,7 +25,7 @@ async fn ask(url: &RelayUrl, nameplate: &Nameplate) -> Option<bool> {
     let mut socket = connect(url).await.ok()?;
     let bind = ClientFrame::Bind {
         app: Application::Transfer,
-        side: Side::generate(&mut OsRng),
+        side: Side::generate(&mut system_rng()),
     };
     let frames = [bind.encode(1), LIST_REQUEST.to_owned()];
     socket.send(frames).await.then_some(())?;

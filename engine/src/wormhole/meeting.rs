@@ -4,13 +4,13 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
-use rand_core::OsRng;
 use sealpost_protocol::wormhole::transit::TransitKey;
 use sealpost_protocol::wormhole::{Application, frame};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::sleep;
 use zeroize::Zeroizing;
 
+use crate::os::system_rng;
 use super::socket::{TOO_LARGE, connect};
 use crate::actor::BoxFuture;
 use crate::core::discovery::relay_url::RelayUrl;
@@ -80,7 +80,7 @@ impl Meeting {
         let now_ms = clock.now_ms();
         let deadline_ms = life_ms.map(|life_ms| now_ms.saturating_add(life_ms));
         let host = Host {
-            machine: Wormhole::new(app, start, deadline_ms, now_ms, &mut OsRng),
+            machine: Wormhole::new(app, start, deadline_ms, now_ms, &mut system_rng()),
             url,
             clock,
             socket: None,
@@ -169,7 +169,7 @@ enum Woken {
 impl Host {
     async fn run(mut self, mut calls: mpsc::UnboundedReceiver<Call>) {
         let mut is_held = true;
-        self.machine.handle_timer(self.clock.now_ms(), &mut OsRng);
+        self.machine.handle_timer(self.clock.now_ms(), &mut system_rng());
         self.run_effects().await;
         while !self.machine.is_over() {
             let timer = nap(self.machine.next_timer(), self.clock.now_ms());
@@ -194,15 +194,15 @@ impl Host {
         let now_ms = self.clock.now_ms();
         match woken {
             Woken::Called(Some(Call::Send(plaintext, answer))) => {
-                let _ = answer.send(self.machine.send(&plaintext, &mut OsRng));
+                let _ = answer.send(self.machine.send(&plaintext, &mut system_rng()));
             }
             Woken::Called(Some(Call::Close(end))) => {
-                self.machine.close(end, now_ms, &mut OsRng);
+                self.machine.close(end, now_ms, &mut system_rng());
             }
             // Nobody is interested any more.
             Woken::Called(None) => {
                 self.machine
-                    .close(WormholeEnd::Cancelled, now_ms, &mut OsRng);
+                    .close(WormholeEnd::Cancelled, now_ms, &mut system_rng());
             }
             Woken::Opened(opened) => self.take_socket(*opened, now_ms),
             Woken::Heard(Incoming::Text(text)) => {
@@ -210,10 +210,10 @@ impl Host {
                 if self.frames == 0 {
                     self.transit_port = frame::transit_port(&text);
                 }
-                self.machine.handle_frame(&text, now_ms, &mut OsRng);
+                self.machine.handle_frame(&text, now_ms, &mut system_rng());
             }
             Woken::Heard(end) => self.lose(&end),
-            Woken::Late => self.machine.handle_timer(now_ms, &mut OsRng),
+            Woken::Late => self.machine.handle_timer(now_ms, &mut system_rng()),
         }
     }
 
@@ -228,7 +228,7 @@ impl Host {
             Err(failure) => {
                 tracing::debug!(code = failure.code(), "no mailbox server");
                 let _ = self.outbox.send(MeetingEvent::Unreached(failure));
-                self.machine.handle_lost(now_ms, &mut OsRng);
+                self.machine.handle_lost(now_ms, &mut system_rng());
             }
         }
     }
@@ -240,8 +240,8 @@ impl Host {
         match end {
             Incoming::Closed {
                 code: TOO_LARGE, ..
-            } => self.machine.handle_too_large(now_ms, &mut OsRng),
-            _ => self.machine.handle_lost(now_ms, &mut OsRng),
+            } => self.machine.handle_too_large(now_ms, &mut system_rng()),
+            _ => self.machine.handle_lost(now_ms, &mut system_rng()),
         }
     }
 

@@ -1,6 +1,6 @@
 //! The local name of a lasting wormhole, which only this device knows.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 
 use crate::core::link::LinkName;
 
@@ -11,7 +11,7 @@ pub struct WormholeName(LinkName);
 impl WormholeName {
     /// Draws a new name.
     #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn generate(rng: &mut impl CryptoRng) -> Self {
         Self(LinkName::generate(rng))
     }
 

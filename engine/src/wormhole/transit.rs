@@ -12,13 +12,15 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt as _, StreamExt as _};
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::interface::is_loopback_host;
 use sealpost_protocol::limit::{TRANSIT_DIRECT_HINTS_MAX, TRANSIT_RELAY_HINTS_MAX};
 use sealpost_protocol::wormhole::hints::{Endpoint, Hints};
 use sealpost_protocol::wormhole::transit::{CHOSEN, PAIRED, Role, TransitKey};
 use tokio::io::AsyncReadExt as _;
 use tokio::time::{sleep, timeout};
+
+use crate::os::system_rng;
 
 pub(crate) use self::connection::Connection;
 use self::connection::write;
@@ -84,7 +86,7 @@ impl Transit {
         Self {
             role,
             key,
-            side: OsRng.next_u64(),
+            side: system_rng().next_u64(),
             relay,
             listeners: listeners.collect(),
         }

@@ -3,7 +3,7 @@
 
 use std::sync::{Arc, Barrier};
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::MemoryStore;
 use sealpost_engine::profile::ProfileId;
@@ -40,7 +40,7 @@ fn open_all() {
                 let builder = Engine::builder(OpenOptions {
                     directory,
                     namespace: Namespace::parse("group").unwrap(),
-                    profile_id: ProfileId::generate(&mut OsRng),
+                    profile_id: ProfileId::generate(&mut system_rng()),
                     relay: None,
                     device_name: "Device".to_owned(),
                     key_store: Arc::new(MemoryStore::new()),

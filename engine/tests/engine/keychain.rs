@@ -10,7 +10,7 @@ use std::sync::mpsc::channel;
 use std::thread::sleep;
 use std::time::Duration;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::{
     GroupKeys, KeyItem, KeyItemName, KeyStore, KeyStoreError, KeychainStore,
@@ -192,7 +192,7 @@ fn ready() -> KeychainStore {
 
 fn missing() {
     let store = KeychainStore::new();
-    let name = name(&ProfileId::generate(&mut OsRng), "a");
+    let name = name(&ProfileId::generate(&mut system_rng()), "a");
     let item = KeyItem::from_bytes(b"secret".to_vec());
     assert_eq!(store.check(), Err(KeyStoreError::Missing));
     assert_eq!(store.load(&name), Err(KeyStoreError::Missing));
@@ -203,11 +203,11 @@ fn missing() {
 fn kept() {
     let store = ready();
     let (mine, other) = (
-        ProfileId::generate(&mut OsRng),
-        ProfileId::generate(&mut OsRng),
+        ProfileId::generate(&mut system_rng()),
+        ProfileId::generate(&mut system_rng()),
     );
     assert_eq!(store.load(&name(&mine, "a")), Ok(None));
-    let keys = GroupKeys::generate(&mut OsRng);
+    let keys = GroupKeys::generate(&mut system_rng());
     for namespace in ["a", "b"] {
         store
             .save(&name(&mine, namespace), &keys.encode(&mine))
@@ -248,7 +248,7 @@ fn kept() {
 
 fn locked() {
     let store = ready();
-    let name = name(&ProfileId::generate(&mut OsRng), "a");
+    let name = name(&ProfileId::generate(&mut system_rng()), "a");
     let item = KeyItem::from_bytes(b"secret".to_vec());
     store.save(&name, &item).unwrap();
     let service = SecretService::connect(EncryptionType::Dh).unwrap();
@@ -263,7 +263,7 @@ fn locked() {
 fn dismissed() {
     let _service = played::start("login");
     let store = KeychainStore::new();
-    let name = name(&ProfileId::generate(&mut OsRng), "a");
+    let name = name(&ProfileId::generate(&mut system_rng()), "a");
     assert_eq!(store.check(), Err(KeyStoreError::Dismissed));
     assert_eq!(store.load(&name), Err(KeyStoreError::Dismissed));
     let item = KeyItem::from_bytes(b"secret".to_vec());
@@ -288,7 +288,7 @@ fn ended() {
 fn forgetful() {
     let _service = played::start("session");
     let store = KeychainStore::new();
-    let name = name(&ProfileId::generate(&mut OsRng), "a");
+    let name = name(&ProfileId::generate(&mut system_rng()), "a");
     let item = KeyItem::from_bytes(b"secret".to_vec());
     assert_eq!(store.check(), Err(KeyStoreError::Missing));
     assert_eq!(store.save(&name, &item), Err(KeyStoreError::Missing));

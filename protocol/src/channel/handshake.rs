@@ -1,6 +1,6 @@
 //! The Noise handshakes of push and receive sessions, with one type for each state.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use snow::HandshakeState;
 use subtle::ConstantTimeEq as _;
 use thiserror::Error;
@@ -70,7 +70,7 @@ impl From<snow::Error> for HandshakeError {
 pub fn push_start(
     prefix: Prefix,
     relay: &NoisePublic,
-    rng: &mut (impl RngCore + CryptoRng),
+    rng: &mut impl CryptoRng,
 ) -> Result<(ExpectPushReply, Vec<u8>), HandshakeError> {
     check_key(relay)?;
     let mut state = noise::builder(PUSH_PATTERN, prefix, rng)?
@@ -107,7 +107,7 @@ pub fn receive_start(
     prefix: Prefix,
     device: &NoiseSecret,
     relay: &NoisePublic,
-    rng: &mut (impl RngCore + CryptoRng),
+    rng: &mut impl CryptoRng,
 ) -> Result<(ExpectReceiveReply, Vec<u8>), HandshakeError> {
     check_key(relay)?;
     let mut state = noise::builder(RECEIVE_PATTERN, prefix, rng)?
@@ -164,7 +164,7 @@ impl ExpectPushHello {
     pub fn with_prefix(
         prefix: Prefix,
         relay: &NoiseSecret,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<Self, HandshakeError> {
         let state = noise::builder(PUSH_PATTERN, prefix, rng)?
             .local_private_key(relay.as_bytes())?
@@ -199,7 +199,7 @@ impl ExpectReceiveHello {
     pub fn with_prefix(
         prefix: Prefix,
         relay: &NoiseSecret,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Result<Self, HandshakeError> {
         let state = noise::builder(RECEIVE_PATTERN, prefix, rng)?
             .local_private_key(relay.as_bytes())?

@@ -13,7 +13,7 @@
 use aws_lc_rs::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::agreement::{self, PrivateKey, UnparsedPublicKey};
 use aws_lc_rs::error::Unspecified;
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use snow::params::{CipherChoice, DHChoice, HashChoice};
 use snow::resolvers::{CryptoResolver, DefaultResolver};
 use snow::types::{Cipher, Dh, Hash, Random};
@@ -30,7 +30,7 @@ pub(super) const PUSH_PATTERN: &str = "Noise_NK_25519_ChaChaPoly_BLAKE2s";
 pub(super) fn builder(
     pattern: &str,
     prefix: Prefix,
-    rng: &mut (impl RngCore + CryptoRng),
+    rng: &mut impl CryptoRng,
 ) -> Result<snow::Builder<'static>, snow::Error> {
     let mut ephemeral = Zeroizing::new([0; KEY_BYTES]);
     rng.fill_bytes(ephemeral.as_mut_slice());

@@ -76,8 +76,8 @@ fn address_end(address: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use rand_core::OsRng;
 
+    use crate::vectors::system_rng;
     use super::*;
     use crate::invitation::Invitation;
     use crate::key::DeviceSecrets;
@@ -88,7 +88,7 @@ mod tests {
     }
 
     fn token() -> String {
-        let keys = DeviceSecrets::generate(&mut OsRng).keys();
+        let keys = DeviceSecrets::generate(&mut system_rng()).keys();
         PairingToken::new(keys, PairingSecret::from_bytes([3; 32])).to_text()
     }
 

@@ -19,7 +19,7 @@ use core::fmt;
 
 use chacha20poly1305::XChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload as Sealed};
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use thiserror::Error;
 use zeroize::Zeroizing;
 
@@ -113,7 +113,7 @@ pub fn seal(
     direction: Direction,
     sequence: u64,
     payload: &[u8],
-    rng: &mut (impl RngCore + CryptoRng),
+    rng: &mut impl CryptoRng,
 ) -> Result<Vec<u8>, SealError> {
     if payload.len() > LINK_PAYLOAD_BYTES_MAX {
         let bytes = payload.len();

@@ -4,7 +4,7 @@
 //! Each direction has its own chain, so an envelope that the relay reflects to its sender fails to
 //! decrypt. Secrets are zeroized on drop and redacted in `Debug` output.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
@@ -47,7 +47,7 @@ opaque_bytes!(LinkId, LINK_ID_BYTES);
 impl LinkId {
     /// Draws a new id.
     #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn generate(rng: &mut impl CryptoRng) -> Self {
         let mut bytes = [0; LINK_ID_BYTES];
         rng.fill_bytes(&mut bytes);
         Self(bytes)

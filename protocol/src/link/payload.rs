@@ -4,7 +4,7 @@
 //! opaque to this module, and unknown header fields are ignored. A payload of an unknown kind
 //! decodes as [`Kind::Unknown`], which is accepted and has no effect.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -24,7 +24,7 @@ opaque_bytes!(PayloadId, LINK_ID_BYTES);
 impl PayloadId {
     /// Draws a new id.
     #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn generate(rng: &mut impl CryptoRng) -> Self {
         let mut bytes = [0; LINK_ID_BYTES];
         rng.fill_bytes(&mut bytes);
         Self(bytes)

@@ -7,7 +7,7 @@
 use aws_lc_rs::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::error::Unspecified;
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use thiserror::Error;
 use zeroize::Zeroizing;
 
@@ -265,7 +265,7 @@ impl ChunkSealer {
         &self,
         index: u32,
         chunk: &mut Vec<u8>,
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
         read: impl FnOnce(u64, &mut [u8]) -> Result<(), E>,
     ) -> Result<(), E> {
         let mut salt = [0; CHUNK_SALT_BYTES];

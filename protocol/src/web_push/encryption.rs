@@ -2,7 +2,7 @@
 
 use aws_lc_rs::aead::{AES_128_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::agreement::{self, ECDH_P256, ParsedPublicKey, PrivateKey, UnparsedPublicKey};
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use zeroize::Zeroizing;
 
 use super::PUBLIC_KEY_BYTES;
@@ -41,7 +41,7 @@ impl Recipient {
         &self,
         content: &[u8],
         padded_bytes: usize,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Option<Vec<u8>> {
         let padding_bytes = padded_bytes.checked_sub(content.len())?;
         let mut salt = [0; SALT_BYTES];
@@ -106,7 +106,7 @@ pub fn decrypt(body: &[u8], secret: &[u8; KEY_BYTES], auth: &[u8; AUTH_BYTES]) -
     Some(padded.get(..=end)?.strip_suffix(&[DELIMITER])?.to_vec())
 }
 
-fn draw_key(rng: &mut impl CryptoRngCore) -> Option<PrivateKey> {
+fn draw_key(rng: &mut impl CryptoRng) -> Option<PrivateKey> {
     let mut bytes = Zeroizing::new([0; KEY_BYTES]);
     rng.fill_bytes(bytes.as_mut_slice());
     PrivateKey::from_private_key(&ECDH_P256, bytes.as_slice()).ok()

@@ -1,6 +1,6 @@
 //! Validates a phone's subscription, and builds the requests for it.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 
 use super::encryption::Recipient;
 use super::notification::PAYLOAD_BYTES;
@@ -48,7 +48,7 @@ impl Subscription {
         &self,
         notification: &Notification,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<Post, PushOutcome> {
         let payload = notification.encode(&self.page, &self.language);
         let body = self.recipient.encrypt(&payload, PAYLOAD_BYTES, rng);

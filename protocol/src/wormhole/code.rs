@@ -12,7 +12,7 @@ pub(crate) mod readings;
 mod tests;
 mod words;
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use thiserror::Error;
 use unicode_normalization::UnicodeNormalization as _;
 use zeroize::Zeroizing;
@@ -124,7 +124,7 @@ impl TypedCode {
 impl WormholeCode {
     /// Makes a code with words of the list.
     #[must_use]
-    pub fn generate(nameplate: Nameplate, rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn generate(nameplate: Nameplate, rng: &mut impl CryptoRng) -> Self {
         let words: Vec<_> = (0..WORMHOLE_CODE_WORDS)
             .map(|_| word(rng.next_u32()))
             .collect();

@@ -8,8 +8,9 @@
 
 use dryoc::classic::crypto_secretbox::{crypto_secretbox_easy, crypto_secretbox_open_easy};
 use dryoc::constants::CRYPTO_SECRETBOX_MACBYTES as MAC_BYTES;
-use rand_chacha::ChaCha20Rng;
-use rand_core::{CryptoRng, RngCore, SeedableRng as _};
+use rand_chacha_03::ChaCha20Rng;
+use rand_chacha_03::rand_core::SeedableRng as _;
+use rand_core::{CryptoRng};
 use sha2::{Digest as _, Sha256};
 use spake2::{Ed25519Group, Identity, Password, Spake2};
 use thiserror::Error;
@@ -104,7 +105,7 @@ impl WormholeKey {
         own: &Side,
         phase: &Phase,
         plaintext: &[u8],
-        rng: &mut (impl RngCore + CryptoRng),
+        rng: &mut impl CryptoRng,
     ) -> Vec<u8> {
         let mut nonce = [0; WORMHOLE_NONCE_BYTES];
         rng.fill_bytes(&mut nonce);

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use hpke::kem::XWing;
 use hpke::{Deserializable as _, Kem as _, Serializable as _};
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
@@ -92,7 +92,7 @@ redacted_debug!(PrekeySecret);
 impl PrekeySecret {
     /// Generates a random secret.
     #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn generate(rng: &mut impl CryptoRng) -> Self {
         let mut seed = Zeroizing::new([0; KEY_BYTES]);
         rng.fill_bytes(seed.as_mut_slice());
         Self::from_bytes(&seed)

@@ -3,14 +3,11 @@
 //! These functions aren't generic, so the ciphers are compiled once and with this crate's
 //! optimisation level, instead of in every caller.
 
-use core::convert::Infallible;
-
 use hpke::aead::ChaCha20Poly1305;
 use hpke::kdf::HkdfSha256;
 use hpke::kem::XWing;
-use hpke::rand_core::{TryCryptoRng, TryRng};
 use hpke::{Deserializable as _, Kem, OpModeR, OpModeS, Serializable as _};
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use zeroize::Zeroizing;
 
 use crate::limit::{KEM_CIPHERTEXT_BYTES, KEY_BYTES, SEALED_KEY_BYTES};
@@ -29,7 +26,7 @@ pub(super) fn seal(
     key: &PublicKey,
     info: &[u8],
     content_key: &ContentKey,
-    rng: &mut dyn CryptoRngCore,
+    mut rng: &mut dyn CryptoRng,
 ) -> Option<SealedKey> {
     let (enc, ciphertext) = hpke::single_shot_seal_with_rng::<ChaCha20Poly1305, HkdfSha256, XWing>(
         &OpModeS::Base,
@@ -37,7 +34,7 @@ pub(super) fn seal(
         info,
         content_key.as_slice(),
         &[],
-        &mut RngAdapter(rng),
+        &mut rng,
     )
     .ok()?;
     let sealed = [enc.to_bytes().as_slice(), &ciphertext].concat();
@@ -59,25 +56,3 @@ pub(super) fn open(key: &PrivateKey, info: &[u8], sealed: &SealedKey) -> Option<
     let opened = Zeroizing::new(opened.ok()?);
     opened.as_slice().try_into().ok().map(Zeroizing::new)
 }
-
-/// Presents the caller's RNG through the newer `rand_core` that `hpke` uses.
-struct RngAdapter<'a>(&'a mut dyn CryptoRngCore);
-
-impl TryRng for RngAdapter<'_> {
-    type Error = Infallible;
-
-    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
-        Ok(self.0.next_u32())
-    }
-
-    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
-        Ok(self.0.next_u64())
-    }
-
-    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
-        self.0.fill_bytes(bytes);
-        Ok(())
-    }
-}
-
-impl TryCryptoRng for RngAdapter<'_> {}

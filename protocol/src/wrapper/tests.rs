@@ -1,6 +1,6 @@
-use rand_core::OsRng;
 use serde_json::Value;
 
+use crate::vectors::system_rng;
 use super::*;
 use crate::control_message::{ControlMessage, MemberAnnouncement};
 use crate::envelope::{MessageTag, Received, Sealing, seal};
@@ -41,12 +41,12 @@ impl Keys {
             tag: MessageTag::Sync,
             body,
         };
-        seal(&sealing, &mut OsRng).unwrap()
+        seal(&sealing, &mut system_rng()).unwrap()
     }
 
     fn wrapping(&self) -> Wrapping {
         let prekey = self.secret.public();
-        Wrapping::new(prekey, &self.recipient, &self.author, &mut OsRng).unwrap()
+        Wrapping::new(prekey, &self.recipient, &self.author, &mut system_rng()).unwrap()
     }
 
     fn wrap(&self, envelope: &[u8]) -> Result<Wrapped, WrapperError> {
@@ -141,7 +141,7 @@ fn wrapper_is_bound_to_its_prekey_recipient_and_author() {
         let opened = wrapper.open(&keys.secret, &other.noise, &other.signing);
         assert_eq!(opened.err(), Some(WrapperError::Decryption));
     }
-    keys.secret = PrekeySecret::generate(&mut OsRng);
+    keys.secret = PrekeySecret::generate(&mut system_rng());
     assert_eq!(keys.open(&wrapper), Err(WrapperError::OtherPrekey));
 
     // The encryption keeps another prekey out even if the hint names it.
@@ -218,7 +218,7 @@ fn largest_body_of_any_relay_fits_when_split() {
     let keys = Keys::new();
     for limit in [BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX] {
         let (encapsulation, blob) = keys.wrap(&keys.seal(&vec![0; limit])).unwrap().split();
-        let ahead = keys.seal(&ControlMessage::Encapsulation(encapsulation).encode(&mut OsRng));
+        let ahead = keys.seal(&ControlMessage::Encapsulation(encapsulation).encode(&mut system_rng()));
         assert!(blob.len().max(ahead.len()) <= limit + RELAY_ALLOWANCE_BYTES);
     }
 }
@@ -242,9 +242,9 @@ fn sizes_are_as_documented() {
 
 #[test]
 fn keys_round_trip_and_are_not_printed() {
-    let secret = PrekeySecret::generate(&mut OsRng);
+    let secret = PrekeySecret::generate(&mut system_rng());
     let prekey = secret.public();
-    assert_ne!(PrekeySecret::generate(&mut OsRng), secret);
+    assert_ne!(PrekeySecret::generate(&mut system_rng()), secret);
     assert_eq!(PrekeySecret::from_bytes(&secret.to_bytes()), secret);
     assert_eq!(Prekey::from_bytes(prekey.as_bytes()).as_ref(), Some(prekey));
     let printed = format!("{secret:?} {prekey:?} {:?}", prekey.id());
@@ -281,13 +281,13 @@ fn announcement_appends_its_prekey_fields_and_survives_an_invalid_prekey() {
     let (member, keys) = (vectors::member("b"), Keys::new());
     let prekey = keys.secret.public();
     let mut announcement = MemberAnnouncement::new(member.keys.noise, member.name);
-    let plain = ControlMessage::Announcement(announcement.clone()).encode(&mut OsRng);
+    let plain = ControlMessage::Announcement(announcement.clone()).encode(&mut system_rng());
     assert!(plain.ends_with(announcement.name.as_str().as_bytes()));
 
     announcement.prekey = Some((2, prekey.clone()));
     announcement.prekey_status = PrekeyStatus::new(Some((3, PrekeyId::from_bytes([5; 32]))), true);
     let message = ControlMessage::Announcement(announcement.clone());
-    let mut bytes = message.encode(&mut OsRng);
+    let mut bytes = message.encode(&mut system_rng());
     let fields = [
         &[0x3a, 0xc0, 0x09][..],
         prekey.as_bytes(),

@@ -1,7 +1,7 @@
 //! Checks the transfer formats against vectors computed in Python from the definitions in
 //! `docs/wire/files.md`.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{Infallible, TryCryptoRng, TryRng};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::transfer::{
     ChunkError, ChunkSealer, Entry, FileOffer, Listing, PayloadKey, ReleaseToken, TransferSeed,
@@ -11,26 +11,24 @@ use serde_json::{Value, json};
 /// Yields the byte 0x22, for the salt and the payload key.
 struct Constant;
 
-impl RngCore for Constant {
-    fn next_u32(&mut self) -> u32 {
-        rand_core::impls::next_u32_via_fill(self)
+impl TryRng for Constant {
+    type Error = Infallible;
+
+    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
+        rand_core::utils::next_word_via_fill(self)
     }
 
-    fn next_u64(&mut self) -> u64 {
-        rand_core::impls::next_u64_via_fill(self)
+    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
+        rand_core::utils::next_word_via_fill(self)
     }
 
-    fn fill_bytes(&mut self, dest: &mut [u8]) {
-        dest.fill(0x22);
-    }
-
-    fn try_fill_bytes(&mut self, dest: &mut [u8]) -> Result<(), rand_core::Error> {
-        self.fill_bytes(dest);
+    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
+        bytes.fill(0x22);
         Ok(())
     }
 }
 
-impl CryptoRng for Constant {}
+impl TryCryptoRng for Constant {}
 
 #[test]
 fn transfers_match_their_vectors() {

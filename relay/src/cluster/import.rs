@@ -8,8 +8,8 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use rusqlite::types::{ToSqlOutput, ValueRef};
-use rusqlite::{Connection, params};
+use rusqlite::types::ValueRef;
+use rusqlite::{Connection};
 use sealpost_protocol::key::NoisePublic;
 use sha2::{Digest as _, Sha256};
 use tokio::runtime::Handle;
@@ -22,7 +22,7 @@ use super::transfers::{BucketError, ChunkError, ChunkKey, ChunkStorage};
 use super::{Cluster, schema};
 use crate::files::{ChunkFolder, ChunkStore as _};
 use crate::store::database_error::DatabaseError;
-use crate::store::sql::{Sql, SqlError};
+use crate::store::sql::{Sql, SqlError, values};
 use crate::store::{SpoolFolder, StoreOpenError, open_exclusively};
 
 /// The tables that have the same columns in both databases.
@@ -196,10 +196,10 @@ fn copy_rows(
     }
     let is_private: bool = sql.value("SELECT is_private FROM access", &[])?;
     let statement = "UPDATE access SET is_private = ?1, generation = generation + 1";
-    target.run(statement, params![is_private])?;
+    target.run(statement, values![is_private])?;
     let ids_reserved: i64 = sql.value("SELECT ids_reserved FROM meta", &[])?;
     let statement = "SELECT setval('blob_ids', greatest(nextval('blob_ids'), ?1))";
-    target.run(statement, params![ids_reserved])?;
+    target.run(statement, values![ids_reserved])?;
     target.batch(FINISH)?;
     count(target)
 }
@@ -255,9 +255,7 @@ fn copy_table(
             return Err(SqlError::Damaged);
         }
         written.add(values.iter().copied());
-        let values = values
-            .iter()
-            .map(|value| Value(ToSqlOutput::Borrowed(*value)));
+        let values = values.iter().copied().map(Value);
         target.wait(writer.as_mut().write_raw(values))
     })?;
     target.wait(writer.finish())?;

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use rusqlite::params;
 use sealpost_protocol::limit::LINK_MAILBOX_LIFE_MS;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 
@@ -22,7 +21,7 @@ use crate::mailbox::{
     MailboxSums, Making, Page, PageIndex, Refusal, Stored,
 };
 use crate::os::lock;
-use crate::store::sql::{self, Sql, SqlError};
+use crate::store::sql::{self, Sql, SqlError, values};
 use crate::store::{
     MailboxError, MailboxWatch, PutRoom, SharedMailboxes, StoreError, WatchEnd, WatchFeed,
     WatchRefusal, mailbox_rows,
@@ -108,7 +107,7 @@ impl ClusterLinks {
         let reading = self.database.read(move |transaction| {
             let query = "SELECT mailbox FROM mailboxes WHERE touched_ms <= ?1";
             let id = |row: sql::Row<'_>| row.get(0).map(MailboxId::from_bytes);
-            Ok(transaction.sql().all(query, params![until_ms], id)?)
+            Ok(transaction.sql().all(query, values![until_ms], id)?)
         });
         reading.await
     }
@@ -147,7 +146,7 @@ fn note(transaction: &Transaction<'_>, change: &Change, now_ms: u64) -> sql::Res
     } = change
     {
         let statement = "INSERT INTO erased_mailboxes VALUES (?1, ?2)";
-        transaction.run(statement, params![number, now_ms])?;
+        transaction.run(statement, values![number, now_ms])?;
     }
     Ok(())
 }
@@ -292,7 +291,7 @@ impl Links for ClusterLinks {
         let before_ms = now_ms.saturating_sub(ERASED_KEPT_MS);
         let _ = self
             .database
-            .write(move |sql| sql.run(statement, params![before_ms]))
+            .write(move |sql| sql.run(statement, values![before_ms]))
             .await;
     }
 
@@ -327,7 +326,7 @@ impl Follower {
                 return Ok(Ok(mailbox.head(direction)));
             }
             let query = "SELECT EXISTS (SELECT FROM erased_mailboxes WHERE id = ?1)";
-            Ok::<_, SqlError>(match transaction.sql().value(query, params![number])? {
+            Ok::<_, SqlError>(match transaction.sql().value(query, values![number])? {
                 true => Err(WatchEnd::Erased),
                 false => Err(WatchEnd::Expired),
             })

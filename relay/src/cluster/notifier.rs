@@ -11,13 +11,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::link::key::MailboxId;
 use sealpost_protocol::transfer::TransferId;
 use tokio::sync::Notify;
 use tokio_postgres::{Client, Error};
 
+use crate::os::system_rng;
 use crate::os::lock;
 
 /// This keeps a `NOTIFY` payload below PostgreSQL's limit of 8,000 bytes.
@@ -89,7 +90,7 @@ pub(super) struct Notifier {
 impl Notifier {
     pub(super) fn new() -> Arc<Self> {
         Arc::new(Self {
-            sender: format!("{:016x}", OsRng.next_u64()),
+            sender: format!("{:016x}", system_rng().next_u64()),
             subscribers: Mutex::default(),
             outgoing: Mutex::default(),
             has_outgoing: Notify::new(),
@@ -163,7 +164,7 @@ impl Notifier {
         control: &Client,
         other: Client,
     ) -> Result<bool, Error> {
-        let id = OsRng.next_u64();
+        let id = system_rng().next_u64();
         let (channel, topic) = (
             format!("sealpost_probe_{id}"),
             Topic::new(Topic::PROBE, &id.to_be_bytes()),

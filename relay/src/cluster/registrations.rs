@@ -5,7 +5,6 @@ use std::sync::{Arc, Mutex, Weak};
 use std::time::Instant;
 
 use async_trait::async_trait;
-use rusqlite::params;
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
@@ -20,7 +19,7 @@ use crate::os::lock;
 use crate::store::access_table::{self, DEVICES_MAX, REFRESH_INTERVAL, Registration};
 use crate::store::database_error::DatabaseError;
 use crate::store::shares::{Allowance, ShareLimits};
-use crate::store::sql::{self, Sql, SqlError};
+use crate::store::sql::{self, Sql, SqlError, values};
 use crate::store::{AccessError, Registry};
 
 const DELIVERY_TOKENS: &str = "SELECT delivery_hashes FROM devices WHERE key = $1";
@@ -221,14 +220,14 @@ impl ShareRequest<'_> {
     ) -> Result<Vec<TokenHash>, SqlError> {
         let key = self.inbox.as_bytes();
         let read = |row: sql::Row<'_>| Ok(access_table::split_hashes(&row.get::<Vec<u8>>(0)?));
-        let before = sql.optional(DELIVERY_TOKENS, params![key], read)?;
+        let before = sql.optional(DELIVERY_TOKENS, values![key], read)?;
         let (mut granted, revoked): (Vec<_>, Vec<_>) = before
             .into_iter()
             .flatten()
             .partition(|token| self.tokens.contains(token));
         let used_here =
             "SELECT DISTINCT share FROM blobs WHERE recipient = ?1 AND share IS NOT NULL";
-        let mut draining: Vec<TokenHash> = sql.all(used_here, params![key], |row| {
+        let mut draining: Vec<TokenHash> = sql.all(used_here, values![key], |row| {
             row.get(0).map(TokenHash::from_bytes)
         })?;
         draining.retain(|token| !granted.contains(token));

@@ -4,12 +4,11 @@
 //! it has run. The steps share one transaction, which must end within a request's timeout, so a step
 //! can't rewrite a large table.
 
-use rusqlite::params;
 use sealpost_protocol::key::NoisePublic;
 
 use super::transaction::Transaction;
 use crate::store::database_error::{DatabaseError, HiddenTables};
-use crate::store::sql::{Result, Sql as _};
+use crate::store::sql::{Result, Sql as _, values};
 
 /// The SQL that leads to each version, the oldest first.
 const STEPS: [&str; 1] = [include_str!("schema/1.sql")];
@@ -45,7 +44,7 @@ pub(super) fn migrate(transaction: &Transaction<'_>, may_create: bool) -> Result
     }
     for (version, step) in (1_u32..).zip(STEPS).skip(found as usize) {
         transaction.batch(step)?;
-        sql.run("UPDATE sealpost_meta SET version = ?1", params![version])?;
+        sql.run("UPDATE sealpost_meta SET version = ?1", values![version])?;
     }
     Ok(())
 }
@@ -91,7 +90,7 @@ fn checked_version(transaction: &Transaction<'_>) -> Result<u32> {
         JOIN pg_catalog.pg_class ON pg_class.oid = owner
         JOIN pg_catalog.pg_namespace ON pg_namespace.oid = relnamespace
         WHERE nspname = current_schema() AND relname::text = ANY (string_to_array(?1, ','))";
-    let present: u32 = sql.value(query, params![table_names()])?;
+    let present: u32 = sql.value(query, values![table_names()])?;
     match present as usize >= expected.iter().sum() {
         true => Ok(found),
         false => Err(DatabaseError::Incomplete.into()),
@@ -113,7 +112,7 @@ pub(super) fn check_privileges(transaction: &Transaction<'_>) -> Result<()> {
             AND has_sequence_privilege('blob_ids', 'USAGE')
         FROM unnest(string_to_array(?1, ',')) AS name,
             unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege";
-    match transaction.sql().value(query, params![table_names()])? {
+    match transaction.sql().value(query, values![table_names()])? {
         true => Ok(()),
         false => Err(DatabaseError::Forbidden.into()),
     }
@@ -128,7 +127,7 @@ pub(super) fn relay_key(transaction: &Transaction<'_>) -> Result<Option<NoisePub
 /// Makes `key` the cluster's if it has none yet, and refuses any other.
 pub(super) fn claim_key(transaction: &Transaction<'_>, key: NoisePublic) -> Result<()> {
     let statement = "UPDATE sealpost_meta SET relay_key = ?1 WHERE relay_key IS NULL";
-    transaction.run(statement, params![key.as_bytes()])?;
+    transaction.run(statement, values![key.as_bytes()])?;
     match relay_key(transaction)? == Some(key) {
         true => Ok(()),
         false => Err(DatabaseError::OtherKey.into()),

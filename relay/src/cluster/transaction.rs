@@ -8,8 +8,7 @@ use std::pin::pin;
 use bytes::BytesMut;
 use deadpool_postgres::{Client, Object};
 use futures_util::TryStreamExt as _;
-use rusqlite::params;
-use rusqlite::types::{ToSqlOutput, ValueRef};
+use rusqlite::types::ValueRef;
 use tokio::runtime::Handle;
 use tokio_postgres::Statement;
 use tokio_postgres::types::{IsNull, ToSql, Type, to_sql_checked};
@@ -17,7 +16,7 @@ use tokio_postgres::types::{IsNull, ToSql, Type, to_sql_checked};
 use super::notifier::Topic;
 use super::totals::{self, Kind, Tally};
 use crate::store::database_error::DatabaseError;
-use crate::store::sql::{Columns, Result, Row, Sql, SqlError, Values};
+use crate::store::sql::{Columns, Result, Row, Sql, SqlError, Values, convert, values};
 
 #[derive(Clone, Copy)]
 pub(super) enum Mode {
@@ -114,7 +113,7 @@ impl Transaction<'_> {
     /// Takes an exclusive advisory lock on `name` and `number`, until the transaction ends.
     pub(super) fn lock(&self, name: &str, number: i64) -> Result<()> {
         let query = "SELECT pg_advisory_xact_lock(hashtextextended(current_schema() || ?1, ?2))";
-        self.run(query, params![name, number]).map(drop)
+        self.run(query, values![name, number]).map(drop)
     }
 
     /// Like [`Self::lock`], with the first eight bytes of `id` as the number.
@@ -129,7 +128,7 @@ impl Transaction<'_> {
     pub(super) fn lock_shared(&self, name: &str, number: i64) -> Result<()> {
         let query =
             "SELECT pg_advisory_xact_lock_shared(hashtextextended(current_schema() || ?1, ?2))";
-        self.run(query, params![name, number]).map(drop)
+        self.run(query, values![name, number]).map(drop)
     }
 
     /// Allocates four consecutive numbers from an increasing sequence, and returns the first.
@@ -160,18 +159,17 @@ impl Transaction<'_> {
         for topic in self.topics.borrow().iter() {
             let statement = "INSERT INTO changes VALUES (?1, clock_timestamp())
                 ON CONFLICT (topic) DO UPDATE SET changed_at = excluded.changed_at";
-            self.run(statement, params![topic.0])?;
+            self.run(statement, values![topic.0])?;
         }
         for (kind, Tally([containers, items, bytes])) in self.counted.take() {
-            self.run(totals::ADD, params![kind as i64, containers, items, bytes])?;
+            self.run(totals::ADD, values![kind as i64, containers, items, bytes])?;
         }
         self.batch("COMMIT")
     }
 
     fn prepare<'a>(&self, sql: &str, values: Values<'a>) -> Result<(Statement, Vec<Value<'a>>)> {
         let statement = self.wait(self.client.prepare_cached(&sql.replace('?', "$")))?;
-        let values = values.iter().map(|value| value.to_sql().map(Value));
-        Ok((statement, values.collect::<Result<_, _>>()?))
+        Ok((statement, convert(values)?.into_iter().map(Value).collect()))
     }
 }
 
@@ -198,7 +196,7 @@ impl Sql for Transaction<'_> {
 
 /// Adapts a rusqlite value to the parameter type that a PostgreSQL statement expects.
 #[derive(Debug)]
-pub(super) struct Value<'a>(pub(super) ToSqlOutput<'a>);
+pub(super) struct Value<'a>(pub(super) ValueRef<'a>);
 
 impl ToSql for Value<'_> {
     fn to_sql(
@@ -206,12 +204,7 @@ impl ToSql for Value<'_> {
         kind: &Type,
         out: &mut BytesMut,
     ) -> Result<IsNull, Box<dyn Error + Send + Sync>> {
-        let value = match &self.0 {
-            ToSqlOutput::Borrowed(value) => *value,
-            ToSqlOutput::Owned(value) => value.into(),
-            _ => return Err("not a plain value".into()),
-        };
-        match (value, kind) {
+        match (self.0, kind) {
             (ValueRef::Null, _) => Ok(IsNull::Yes),
             (ValueRef::Integer(number), &Type::BOOL) => (number != 0).to_sql(kind, out),
             (ValueRef::Integer(number), &Type::INT8) => number.to_sql(kind, out),

@@ -12,11 +12,13 @@ use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, PayloadKey, TransferId};
 use tokio::task::JoinHandle;
+
+use crate::os::system_rng;
 
 pub use self::bucket::{BucketError, BucketVariableError, check_bucket_variables};
 pub(super) use self::chunks::{ChunkError, ChunkKey, ChunkStorage, chunk_storage};
@@ -157,7 +159,7 @@ impl Transfers for ClusterTransfers {
         if !self.files.clock.is_set() {
             return Err(Rejection::Unavailable);
         }
-        let (id, number) = (request.id, OsRng.next_u64().cast_signed());
+        let (id, number) = (request.id, system_rng().next_u64().cast_signed());
         let (life_ms, growing) = (self.files.config.life_ms, request.clone());
         let _admitting = self.admitting.lock().await;
         let (record, has_expired) = self
@@ -204,7 +206,7 @@ impl Transfers for ClusterTransfers {
             self.find(id).await?;
             return Err(self.reject(error));
         }
-        let key = PayloadKey::seal(&mut chunk, &mut OsRng);
+        let key = PayloadKey::seal(&mut chunk, &mut system_rng());
         Ok((key.map_err(|_| Rejection::Unavailable)?, chunk))
     }
 

@@ -11,9 +11,8 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use rand_core::OsRng;
-use rusqlite::params;
 
+use crate::os::system_rng;
 use super::connection::Primary;
 use super::database::Database;
 use super::notifier::{Subscription, Topic};
@@ -22,7 +21,7 @@ use super::transaction::{Mode, Transaction};
 use crate::config::Config;
 use crate::limits::WORMHOLE_QUEUE_BYTES_MAX;
 use crate::os::lock;
-use crate::store::sql::{self, Sql};
+use crate::store::sql::{self, Sql, values};
 use crate::store::wormhole_transaction::{Replay, SqlTransaction, replay};
 use crate::store::{
     Counters, Interruption, Live, StoreError, WormholeClient, WormholeStore, WormholeSums,
@@ -135,7 +134,7 @@ impl News {
         let query = "SELECT count(*) > ?2 FROM wormhole_sides WHERE mailbox = ?1";
         Ok(Self {
             replay: all,
-            is_crowded: sql.value(query, params![mailbox, SIDES_MAX])?,
+            is_crowded: sql.value(query, values![mailbox, SIDES_MAX])?,
         })
     }
 }
@@ -239,7 +238,7 @@ impl WormholeClient for ClusterClient {
             let read = |position| News::read(transaction, position, WORMHOLE_QUEUE_BYTES_MAX);
             let news = position.map(read).transpose()?;
             let ((answer, notice), cursor) = apply(transaction, bytes_max, |tables| {
-                rules.run(tables, (&app, &side), request, now_ms, &mut OsRng)
+                rules.run(tables, (&app, &side), request, now_ms, &mut system_rng())
             })?;
             match &notice {
                 Some(Notice::Added(added)) => transaction.publish(Topic::wormhole(added.mailbox)),

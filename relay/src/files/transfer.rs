@@ -8,12 +8,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use async_trait::async_trait;
-use rand_core::OsRng;
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, PayloadKey, TransferId};
 use tokio::sync::watch;
 
+use crate::os::system_rng;
 use super::record::Record;
 use super::{Buffer, LocalTransfers, Upload, UploadRequest};
 use crate::os::lock;
@@ -146,7 +146,7 @@ impl Transfer {
             // If the transfer ended during the read, report that instead of a storage failure.
             this.progress()?;
             this.local.checked(read)?;
-            let key = PayloadKey::seal(&mut chunk, &mut OsRng);
+            let key = PayloadKey::seal(&mut chunk, &mut system_rng());
             Ok((key.map_err(|_| Rejection::Unavailable)?, chunk))
         };
         self.local.run(job).await

@@ -14,7 +14,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use rusqlite::{Connection, Transaction, TransactionBehavior, params};
+use rusqlite::{Connection, Transaction, TransactionBehavior};
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
@@ -23,7 +23,7 @@ use sealpost_protocol::limit::{GROUP_MEMBERS_MAX, RELAY_LIFE_MS_MAX};
 use super::{Registry, StoreOpenError};
 use crate::limits::charged_bytes;
 use crate::store::database_error::DatabaseError;
-use crate::store::sql::{Result, Row, Sql, SqlError, Values};
+use crate::store::sql::{Result, Row, Sql, SqlError, Values, values};
 
 /// The maximum age of the cached registry, and so the delay until an operator's change applies.
 pub(crate) const REFRESH_INTERVAL: Duration = Duration::from_millis(100);
@@ -270,7 +270,7 @@ impl<'a> Group<'a> {
     /// Finds the group of keys that the operator has registered under the token called `name`.
     pub(super) fn of_operator(sql: &'a dyn Sql, name: &str) -> Result<Self, AccessError> {
         let query = "SELECT id, devices_max FROM access_tokens WHERE name = ?1";
-        Self::find(sql, query, params![name], |_| Ok(Vec::new()))
+        Self::find(sql, query, values![name], |_| Ok(Vec::new()))
     }
 
     /// Finds the group of the device `holder`, which has presented the access token `token`.
@@ -281,13 +281,13 @@ impl<'a> Group<'a> {
     ) -> Result<Self, AccessError> {
         let query = "SELECT id, devices_max FROM access_tokens WHERE hash = ?1";
         let holder = |_: Row<'_>| Ok(holder.as_bytes().to_vec());
-        Self::find(sql, query, params![token.as_bytes()], holder)
+        Self::find(sql, query, values![token.as_bytes()], holder)
     }
 
     fn of_member(sql: &'a dyn Sql, token: TokenHash) -> Result<Self, AccessError> {
         let query = "SELECT id, devices_max, holder FROM access_groups
                      JOIN access_tokens ON id = token WHERE member_hash = ?1";
-        Self::find(sql, query, params![token.as_bytes()], |row| row.get(2))
+        Self::find(sql, query, values![token.as_bytes()], |row| row.get(2))
     }
 
     fn find(
@@ -322,7 +322,7 @@ impl<'a> Group<'a> {
         let (sql, token, holder) = (self.sql, self.token, &self.holder);
         let query =
             "SELECT key FROM registrations WHERE token = ?1 AND holder = ?2 AND NOT is_guest";
-        for key in read_keys(sql, query, params![token, holder])? {
+        for key in read_keys(sql, query, values![token, holder])? {
             if !keys.contains(&key) {
                 self.save(key, true, Some(day(now_ms) + GUEST_DAYS))?;
             }
@@ -331,7 +331,7 @@ impl<'a> Group<'a> {
         sql.run(
             "INSERT INTO access_groups VALUES (?1, ?2, ?3) ON CONFLICT (token, holder)
              DO UPDATE SET member_hash = ?3 WHERE access_groups.member_hash != ?3",
-            params![token, holder, member_token.as_bytes()],
+            values![token, holder, member_token.as_bytes()],
         )?;
         self.trim()?;
         Ok(all_fit)
@@ -361,7 +361,7 @@ impl<'a> Group<'a> {
         let expires_day = day(now_ms) + GUEST_DAYS;
         self.sql.run(
             "INSERT INTO registrations VALUES (?1, ?2, ?3, TRUE, ?4) ON CONFLICT DO NOTHING",
-            params![self.token, self.holder, key.as_bytes(), expires_day],
+            values![self.token, self.holder, key.as_bytes(), expires_day],
         )?;
         self.trim()
     }
@@ -370,7 +370,7 @@ impl<'a> Group<'a> {
         let statement = "INSERT INTO registrations VALUES (?1, ?2, ?3, ?4, ?5)
             ON CONFLICT (token, holder, key) DO UPDATE SET is_guest = ?4, expires_day = ?5
             WHERE registrations.is_guest != ?4 OR registrations.expires_day IS DISTINCT FROM ?5";
-        let values = params![self.token, self.holder, key.as_bytes(), is_guest, expires];
+        let values = values![self.token, self.holder, key.as_bytes(), is_guest, expires];
         self.sql.run(statement, values).map(drop)
     }
 
@@ -387,13 +387,13 @@ impl<'a> Group<'a> {
             "DELETE FROM registrations WHERE token = ?1 AND (holder, key) IN
                  (SELECT holder, key FROM registrations WHERE token = ?1 AND is_guest
                   ORDER BY expires_day DESC LIMIT 1000000 OFFSET ?2)",
-            params![self.token, guests_max],
+            values![self.token, guests_max],
         )?;
         delete_empty_groups(self.sql, self.token, self.token)?;
         let query = "SELECT count(*) > ?2 FROM access_groups WHERE token = ?1";
         match self
             .sql
-            .value(query, params![self.token, self.devices_max])?
+            .value(query, values![self.token, self.devices_max])?
         {
             true => Err(AccessError::DeviceQuota),
             false => Ok(()),
@@ -437,7 +437,7 @@ pub(super) fn read_tokens(sql: &dyn Sql, sizes: &str) -> Result<Vec<TokenUsage>>
 /// The keys that have connected within the lifetime of a blob and aren't registered.
 pub(super) fn read_unregistered(sql: &dyn Sql, now_ms: u64) -> Result<BTreeSet<NoisePublic>> {
     let query = "SELECT key FROM devices WHERE seen_day >= ?1 EXCEPT SELECT key FROM registrations";
-    read_keys(sql, query, params![day(now_ms) - GUEST_DAYS])
+    read_keys(sql, query, values![day(now_ms) - GUEST_DAYS])
 }
 
 /// Records that `keys` have connected today.
@@ -446,7 +446,7 @@ pub(crate) fn save_seen(sql: &dyn Sql, keys: &BTreeSet<NoisePublic>, now_ms: u64
     let renew = "UPDATE devices SET seen_day = ?2 WHERE key = ?1 AND seen_day != ?2";
     let insert = "INSERT INTO devices (key, seen_day) VALUES (?1, ?2) ON CONFLICT DO NOTHING";
     for key in keys {
-        let values = params![key.as_bytes(), day(now_ms)];
+        let values = values![key.as_bytes(), day(now_ms)];
         if sql.run(renew, values)? == 0 && count < DEVICES_MAX && sql.run(insert, values)? > 0 {
             count += 1;
         }
@@ -463,13 +463,13 @@ pub(crate) fn save_delivery_tokens(
     // Only the number of shares limits the rows added here, so delete a row with its last token.
     if tokens.is_empty() {
         let statement = "DELETE FROM devices WHERE key = ?1 AND length(delivery_hashes) > 0";
-        return sql.run(statement, params![inbox.as_bytes()]).map(drop);
+        return sql.run(statement, values![inbox.as_bytes()]).map(drop);
     }
     let hashes = Vec::from_iter(tokens.iter().flat_map(TokenHash::as_bytes).copied());
     let statement = "INSERT INTO devices VALUES (?1, ?2, ?3)
         ON CONFLICT (key) DO UPDATE SET seen_day = ?2, delivery_hashes = ?3
         WHERE devices.seen_day != ?2 OR devices.delivery_hashes != ?3";
-    let values = params![inbox.as_bytes(), day(now_ms), hashes];
+    let values = values![inbox.as_bytes(), day(now_ms), hashes];
     sql.run(statement, values).map(drop)
 }
 
@@ -493,10 +493,10 @@ pub(crate) fn split_hashes(hashes: &[u8]) -> Vec<TokenHash> {
 pub(crate) fn expire(sql: &dyn Sql, now_ms: u64) -> Result<BTreeSet<NoisePublic>, AccessError> {
     let today = day(now_ms);
     let statement = "DELETE FROM registrations WHERE expires_day < ?1";
-    sql.run(statement, params![today])?;
+    sql.run(statement, values![today])?;
     delete_empty_groups(sql, i64::MIN, i64::MAX)?;
     let statement = "DELETE FROM devices WHERE seen_day < ?1 RETURNING key";
-    Ok(read_keys(sql, statement, params![today - DEVICE_DAYS])?)
+    Ok(read_keys(sql, statement, values![today - DEVICE_DAYS])?)
 }
 
 /// Deletes the groups without keys, for the access tokens with row ids from `first` to `last`.
@@ -504,12 +504,12 @@ fn delete_empty_groups(sql: &dyn Sql, first: i64, last: i64) -> Result<()> {
     let statement = "DELETE FROM access_groups WHERE token BETWEEN ?1 AND ?2 AND NOT EXISTS
         (SELECT 1 FROM registrations
          WHERE token = access_groups.token AND holder = access_groups.holder)";
-    sql.run(statement, params![first, last]).map(drop)
+    sql.run(statement, values![first, last]).map(drop)
 }
 
 fn members_of(sql: &dyn Sql, token: i64) -> Result<BTreeSet<NoisePublic>> {
     let query = "SELECT key FROM registrations WHERE token = ?1 AND NOT is_guest";
-    read_keys(sql, query, params![token])
+    read_keys(sql, query, values![token])
 }
 
 fn read_keys(sql: &dyn Sql, query: &str, values: Values<'_>) -> Result<BTreeSet<NoisePublic>> {

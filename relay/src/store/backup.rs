@@ -10,10 +10,11 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use rand_core::{OsRng, RngCore};
+use rand_core::{Rng};
 use rusqlite::backup::{Backup, StepResult};
 use rusqlite::{Connection, OpenFlags, OptionalExtension as _};
 
+use crate::os::system_rng;
 use super::schema::{self, APPLICATION_ID, BUSY_TIMEOUT, PAGE_BYTES, StoreOpenError, wal_path};
 use super::spool::{self, SpoolFolder};
 use crate::os::folder::{beside, folder_of, private_file_new, sync_folder};
@@ -234,7 +235,7 @@ struct Draft {
 impl Draft {
     fn create(copy: &Path) -> Result<Self, BackupError> {
         // Process numbers come again, in a container at every start.
-        let path = beside(copy, &format!(".{:016x}.part", OsRng.next_u64()));
+        let path = beside(copy, &format!(".{:016x}.part", system_rng().next_u64()));
         match private_file_new(&path) {
             Ok(_) => Ok(Self { path }),
             Err(error) => Err(BackupError::NotWritable(error.kind())),

@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use rusqlite::params;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 
 use crate::mailbox::{Change, DirectionSlots, EnvelopeDigest, Mailbox, MailboxIndex, TokenDigest};
-use crate::store::sql::{Result, Row, Sql, SqlError};
+use crate::store::sql::{Result, Row, Sql, SqlError, values};
 
 /// Writes a change. `envelope` is that of the request.
 pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<()> {
@@ -23,7 +22,7 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
                 "INSERT INTO mailboxes (id, mailbox, token_hash, created_ms, touched_ms)
                 VALUES (?1, ?2, ?3, ?4, ?4)";
             let (mailbox, token) = (mailbox.as_bytes(), token.as_bytes());
-            sql.run(statement, params![number, mailbox, token, at_ms])?;
+            sql.run(statement, values![number, mailbox, token, at_ms])?;
         }
         Change::Touched { number, at_ms } => touch(sql, number, at_ms)?,
         Change::Stored {
@@ -39,12 +38,12 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
             let statement = "INSERT INTO directions (mailbox, direction, last, last_hash)
                 VALUES (?1, ?2, ?3, ?4) ON CONFLICT (mailbox, direction)
                 DO UPDATE SET last = excluded.last, last_hash = excluded.last_hash";
-            sql.run(statement, params![number, side, sequence, digest.hash()])?;
+            sql.run(statement, values![number, side, sequence, digest.hash()])?;
             let statement = "INSERT INTO envelopes (mailbox, direction, sequence, hash, envelope)
                 VALUES (?1, ?2, ?3, ?4, ?5)";
             sql.run(
                 statement,
-                params![number, side, sequence, digest.hash(), envelope],
+                values![number, side, sequence, digest.hash(), envelope],
             )?;
         }
         Change::Pruned {
@@ -55,7 +54,7 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
         } => {
             let statement = "DELETE FROM envelopes
                 WHERE mailbox = ?1 AND direction = ?2 AND sequence <= ?3";
-            sql.run(statement, params![number, side(direction), through])?;
+            sql.run(statement, values![number, side(direction), through])?;
         }
         Change::Gone { number, .. } => {
             for statement in [
@@ -63,7 +62,7 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
                 "DELETE FROM directions WHERE mailbox = ?1",
                 "DELETE FROM mailboxes WHERE id = ?1",
             ] {
-                sql.run(statement, params![number])?;
+                sql.run(statement, values![number])?;
             }
         }
     }
@@ -72,7 +71,7 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
 
 fn touch(sql: &dyn Sql, number: u64, at_ms: u64) -> Result<()> {
     let statement = "UPDATE mailboxes SET touched_ms = ?2 WHERE id = ?1";
-    sql.run(statement, params![number, at_ms]).map(drop)
+    sql.run(statement, values![number, at_ms]).map(drop)
 }
 
 /// The envelopes of a direction in a range of sequences, ascending.
@@ -83,7 +82,7 @@ pub(crate) fn envelopes(
 ) -> Result<Vec<(u64, Bytes)>> {
     let query = "SELECT sequence, envelope FROM envelopes
         WHERE mailbox = ?1 AND direction = ?2 AND sequence BETWEEN ?3 AND ?4 ORDER BY sequence";
-    let values = params![number, side(direction), first, last];
+    let values = values![number, side(direction), first, last];
     sql.all(query, values, |row| {
         Ok((row.get(0)?, row.get::<Vec<u8>>(1)?.into()))
     })
@@ -111,7 +110,7 @@ pub(crate) fn load(sql: &dyn Sql, only: Option<MailboxId>) -> Result<MailboxInde
     let mut loaded: Loaded = match only {
         Some(id) => sql.all(
             &format!("{query} WHERE mailbox = ?1"),
-            params![id.as_bytes()],
+            values![id.as_bytes()],
             read,
         )?,
         None => sql.all(query, &[], read)?,
@@ -123,13 +122,13 @@ pub(crate) fn load(sql: &dyn Sql, only: Option<MailboxId>) -> Result<MailboxInde
     };
     let query = "SELECT mailbox, direction, last, last_hash FROM directions
         WHERE mailbox BETWEEN ?1 AND ?2";
-    sql.each(query, params![first, last], &mut |row| {
+    sql.each(query, values![first, last], &mut |row| {
         *slots_of(&mut loaded, row)? = DirectionSlots::restore((row.get(2)?, row.get(3)?));
         Ok(())
     })?;
     let query = "SELECT mailbox, direction, sequence, hash, length(envelope) FROM envelopes
         WHERE mailbox BETWEEN ?1 AND ?2";
-    sql.each(query, params![first, last], &mut |row| {
+    sql.each(query, values![first, last], &mut |row| {
         let digest = EnvelopeDigest::from_parts(row.get(4)?, row.get(3)?);
         let fits = slots_of(&mut loaded, row)?.restore_slot(row.get(2)?, digest);
         fits.then_some(()).ok_or(SqlError::Damaged)

@@ -2,17 +2,71 @@
 //!
 //! The tables of links, wormholes and registrations are the same in both, so their statements are
 //! written once, in the SQL that both understand. Parameters are `?1`, `?2` and so on, and values
-//! convert through rusqlite's traits. Every method blocks.
+//! are rusqlite's. Every method blocks.
 
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ValueRef};
-use rusqlite::{Connection, ToSql};
+use rusqlite::{Connection, params_from_iter};
 
 use crate::store::database_error::DatabaseError;
 
 pub(crate) type Result<T, E = SqlError> = std::result::Result<T, E>;
 
-/// The values of a statement's parameters, from [`rusqlite::params`].
-pub(crate) type Values<'a> = &'a [&'a dyn ToSql];
+/// The values of a statement's parameters, from [`values`].
+pub(crate) type Values<'a> = &'a [&'a dyn Parameter];
+
+macro_rules! values {
+    ($($value:expr),* $(,)?) => {
+        &[$(&$value as &dyn $crate::store::sql::Parameter),*]
+    };
+}
+pub(crate) use values;
+
+/// A value that both databases accept. rusqlite's `ToSql` can only bind to an SQLite statement.
+pub(crate) trait Parameter {
+    /// Returns the value, or `None` for a number beyond 63 bits.
+    fn value(&self) -> Option<ValueRef<'_>>;
+}
+
+macro_rules! parameters {
+    ($($kind:ty),+ => |$value:ident| $converted:expr) => {$(
+        impl Parameter for $kind {
+            fn value(&self) -> Option<ValueRef<'_>> {
+                let $value = self;
+                $converted
+            }
+        }
+    )+};
+}
+
+parameters!(bool, u8, u16, i32, u32, i64 => |number| Some(ValueRef::Integer((*number).into())));
+parameters!(u64, usize => |number| (*number).try_into().ok().map(ValueRef::Integer));
+parameters!(str, String => |text| Some(ValueRef::Text(text.as_bytes())));
+parameters!([u8], Vec<u8> => |bytes| Some(ValueRef::Blob(bytes)));
+
+impl<const N: usize> Parameter for [u8; N] {
+    fn value(&self) -> Option<ValueRef<'_>> {
+        Some(ValueRef::Blob(self))
+    }
+}
+
+impl<T: Parameter + ?Sized> Parameter for &T {
+    fn value(&self) -> Option<ValueRef<'_>> {
+        T::value(self)
+    }
+}
+
+impl<T: Parameter> Parameter for Option<T> {
+    fn value(&self) -> Option<ValueRef<'_>> {
+        self.as_ref().map_or(Some(ValueRef::Null), T::value)
+    }
+}
+
+/// Converts a statement's parameters.
+pub(crate) fn convert(values: Values<'_>) -> Result<Vec<ValueRef<'_>>> {
+    let too_large = || rusqlite::Error::ToSqlConversionFailure("a number beyond 63 bits".into());
+    let converted = values.iter().map(|value| value.value().ok_or_else(too_large));
+    Ok(converted.collect::<Result<_, _>>()?)
+}
 
 #[derive(Debug)]
 pub(crate) enum SqlError {
@@ -127,6 +181,7 @@ impl Columns for rusqlite::Row<'_> {
 
 impl Sql for Connection {
     fn run(&self, statement: &str, values: Values<'_>) -> Result<u64> {
+        let values = params_from_iter(convert(values)?);
         Ok(self.prepare_cached(statement)?.execute(values)? as u64)
     }
 
@@ -137,7 +192,7 @@ impl Sql for Connection {
         read: &mut dyn FnMut(Row<'_>) -> Result<()>,
     ) -> Result<()> {
         let mut statement = self.prepare_cached(query)?;
-        let mut rows = statement.query(values)?;
+        let mut rows = statement.query(params_from_iter(convert(values)?))?;
         while let Some(row) = rows.next()? {
             read(Row(row))?;
         }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use rand_core::OsRng;
 
+use crate::os::system_rng;
 use super::{
     InboxStore as _, SqliteStore, StoreSettings, WormholeClient, WormholeStore as _, WriterPace,
 };
@@ -111,7 +111,7 @@ impl Run {
             who,
             make(numbers.1),
             self.now_ms,
-            &mut OsRng,
+            &mut system_rng(),
         );
         let (ours, _) = run.unwrap_or_else(|never| match never {});
         match (theirs, ours) {

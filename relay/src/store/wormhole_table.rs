@@ -7,10 +7,10 @@
 //! - a failed transaction's changes to the statistics are discarded;
 //! - answers and messages are sent in the order in which the commands arrived.
 
-use rand_core::OsRng;
 use rusqlite::{Connection, Transaction};
 use tokio::sync::oneshot;
 
+use crate::os::system_rng;
 use super::inboxes::SharedInboxes;
 use super::wormhole_transaction::SqlTransaction;
 use super::wormholes::{Seat, SharedWormholes};
@@ -295,7 +295,7 @@ impl WormholeTable {
                 WormholeCommand::Ask { who, request, .. } => {
                     let who = (&who.0, &who.1);
                     rules
-                        .run(&mut tables, who, request.clone(), now_ms, &mut OsRng)
+                        .run(&mut tables, who, request.clone(), now_ms, &mut system_rng())
                         .map(|(answer, notice)| Done::Asked(answer, notice))
                 }
                 WormholeCommand::Prune { started_ms, .. } => {

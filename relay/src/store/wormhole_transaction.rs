@@ -5,11 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rusqlite::params;
 
 use super::wormhole_table::Counters;
 use crate::limits::BLOB_OVERHEAD_BYTES;
-use crate::store::sql::{Result, Row, Sql, SqlError, Text};
+use crate::store::sql::{Result, Row, Sql, SqlError, Text, values};
 use crate::wormhole::{
     AppId, Body, CommandId, MailboxName, MailboxRow, MailboxSide, Message, Mood, Nameplate,
     NameplateRow, NameplateSide, Phase, Seqnum, Shelf, Side, Usage,
@@ -35,7 +34,7 @@ pub(crate) fn replay(sql: &dyn Sql, mailbox: u64, (from, below): (u64, u64)) -> 
         FROM wormhole_messages
         WHERE mailbox = ?1 AND arrival >= ?2 AND arrival < ?3 ORDER BY arrival LIMIT ?4";
     let (mut bytes, mut next, mut has_more) = (0, from, false);
-    let values = params![mailbox, from, below, rows];
+    let values = values![mailbox, from, below, rows];
     sql.each(query, values, &mut |row| {
         has_more = bytes >= REPLAY_BYTES_MAX;
         if !has_more {
@@ -49,7 +48,7 @@ pub(crate) fn replay(sql: &dyn Sql, mailbox: u64, (from, below): (u64, u64)) -> 
          WHERE mailbox = ?1 AND arrival >= ?2 AND arrival < ?3 ORDER BY arrival"
     );
     let messages = match next > from {
-        true => sql.all(&query, params![mailbox, from, next], message_of)?,
+        true => sql.all(&query, values![mailbox, from, next], message_of)?,
         false => Vec::new(),
     };
     Ok(Replay {
@@ -79,7 +78,7 @@ impl SqlTransaction<'_> {
         if messages > 0 {
             let sql = "UPDATE wormhole_mailboxes
                 SET messages = messages - ?2, bytes = bytes - ?3 WHERE id = ?1";
-            let values = params![mailbox, messages, bytes];
+            let values = values![mailbox, messages, bytes];
             self.sql.run(sql, values)?;
         }
         self.counters.remove(messages, bytes);
@@ -140,7 +139,7 @@ impl Shelf for SqlTransaction<'_> {
     fn nameplate(&mut self, app: &AppId, nameplate: &Nameplate) -> Result<Option<NameplateRow>> {
         let sql = "SELECT id, mailbox FROM wormhole_nameplates
             WHERE app = ?1 AND digits = ?2 AND name = ?3";
-        let values = params![app.as_str(), nameplate.digits(), nameplate.as_str()];
+        let values = values![app.as_str(), nameplate.digits(), nameplate.as_str()];
         self.sql.optional(sql, values, |row| {
             Ok(NameplateRow {
                 number: row.get(0)?,
@@ -151,13 +150,13 @@ impl Shelf for SqlTransaction<'_> {
 
     fn nameplates(&mut self, app: &AppId) -> Result<Vec<Nameplate>> {
         let sql = "SELECT name FROM wormhole_nameplates WHERE app = ?1 ORDER BY name";
-        self.sql.all(sql, params![app.as_str()], nameplate_of)
+        self.sql.all(sql, values![app.as_str()], nameplate_of)
     }
 
     fn nameplates_of_length(&mut self, app: &AppId, digits: usize) -> Result<BTreeSet<Nameplate>> {
         let sql = "SELECT name FROM wormhole_nameplates WHERE app = ?1 AND digits = ?2";
         self.sql
-            .all(sql, params![app.as_str(), digits], nameplate_of)
+            .all(sql, values![app.as_str(), digits], nameplate_of)
     }
 
     fn add_nameplate(&mut self, app: &AppId, nameplate: &Nameplate, mailbox: u64) -> Result<u64> {
@@ -166,7 +165,7 @@ impl Shelf for SqlTransaction<'_> {
             VALUES (?1, ?2, ?3, ?4, ?5)";
         self.sql.run(
             sql,
-            params![
+            values![
                 number,
                 app.as_str(),
                 nameplate.digits(),
@@ -180,7 +179,7 @@ impl Shelf for SqlTransaction<'_> {
     fn nameplate_sides(&mut self, nameplate: u64) -> Result<Vec<NameplateSide>> {
         let sql = "SELECT side, claimed_ms, is_claimed FROM wormhole_nameplate_sides
             WHERE nameplate = ?1";
-        self.sql.all(sql, params![nameplate], |row| {
+        self.sql.all(sql, values![nameplate], |row| {
             Ok(NameplateSide {
                 side: side_of(row, 0)?,
                 claimed_ms: row.get(1)?,
@@ -194,7 +193,7 @@ impl Shelf for SqlTransaction<'_> {
             VALUES (?1, ?2, ?3, ?4)
             ON CONFLICT (nameplate, side)
             DO UPDATE SET is_claimed = excluded.is_claimed";
-        let values = params![
+        let values = values![
             nameplate,
             side.side.as_str(),
             side.claimed_ms,
@@ -208,14 +207,14 @@ impl Shelf for SqlTransaction<'_> {
             "DELETE FROM wormhole_nameplate_sides WHERE nameplate = ?1",
             "DELETE FROM wormhole_nameplates WHERE id = ?1",
         ] {
-            self.sql.run(sql, params![nameplate])?;
+            self.sql.run(sql, values![nameplate])?;
         }
         Ok(())
     }
 
     fn nameplates_of(&mut self, mailbox: u64) -> Result<Vec<u64>> {
         let sql = "SELECT id FROM wormhole_nameplates WHERE mailbox = ?1";
-        self.sql.all(sql, params![mailbox], |row| row.get::<u64>(0))
+        self.sql.all(sql, values![mailbox], |row| row.get::<u64>(0))
     }
 
     fn mailbox_count(&mut self) -> Result<u64> {
@@ -225,12 +224,12 @@ impl Shelf for SqlTransaction<'_> {
     fn mailbox(&mut self, app: &AppId, name: &MailboxName) -> Result<Option<MailboxRow>> {
         let sql = format!("{MAILBOX} app = ?1 AND name = ?2");
         self.sql
-            .optional(&sql, params![app.as_str(), name.as_str()], mailbox_of)
+            .optional(&sql, values![app.as_str(), name.as_str()], mailbox_of)
     }
 
     fn mailbox_at(&mut self, mailbox: u64) -> Result<Option<MailboxRow>> {
         let sql = format!("{MAILBOX} id = ?1");
-        self.sql.optional(&sql, params![mailbox], mailbox_of)
+        self.sql.optional(&sql, values![mailbox], mailbox_of)
     }
 
     fn add_mailbox(
@@ -246,7 +245,7 @@ impl Shelf for SqlTransaction<'_> {
             VALUES (?1, ?2, ?3, ?4, ?5, 0, 0)";
         self.sql.run(
             sql,
-            params![
+            values![
                 number,
                 app.as_str(),
                 name.as_str(),
@@ -268,13 +267,13 @@ impl Shelf for SqlTransaction<'_> {
 
     fn touch(&mut self, mailbox: u64, at_ms: u64) -> Result<()> {
         let sql = "UPDATE wormhole_mailboxes SET touched_ms = ?2 WHERE id = ?1";
-        self.sql.run(sql, params![mailbox, at_ms]).map(drop)
+        self.sql.run(sql, values![mailbox, at_ms]).map(drop)
     }
 
     fn untouched_since(&mut self, until_ms: u64, count: usize) -> Result<Vec<u64>> {
         let sql = "SELECT id FROM wormhole_mailboxes WHERE touched_ms <= ?1 LIMIT ?2";
         self.sql
-            .all(sql, params![until_ms, count], |row| row.get::<u64>(0))
+            .all(sql, values![until_ms, count], |row| row.get::<u64>(0))
     }
 
     fn remove_mailbox(&mut self, mailbox: u64) -> Result<()> {
@@ -287,7 +286,7 @@ impl Shelf for SqlTransaction<'_> {
             "DELETE FROM wormhole_sides WHERE mailbox = ?1",
             "DELETE FROM wormhole_mailboxes WHERE id = ?1",
         ] {
-            self.sql.run(sql, params![mailbox])?;
+            self.sql.run(sql, values![mailbox])?;
         }
         self.counters.remove(row.messages, row.bytes);
         self.counters.remove_mailbox();
@@ -296,7 +295,7 @@ impl Shelf for SqlTransaction<'_> {
 
     fn sides(&mut self, mailbox: u64) -> Result<Vec<MailboxSide>> {
         let sql = "SELECT side, opened_ms, is_open, mood FROM wormhole_sides WHERE mailbox = ?1";
-        self.sql.all(sql, params![mailbox], |row| {
+        self.sql.all(sql, values![mailbox], |row| {
             Ok(MailboxSide {
                 side: side_of(row, 0)?,
                 opened_ms: row.get(1)?,
@@ -311,7 +310,7 @@ impl Shelf for SqlTransaction<'_> {
             VALUES (?1, ?2, ?3, ?4, ?5)
             ON CONFLICT (mailbox, side)
             DO UPDATE SET is_open = excluded.is_open, mood = excluded.mood";
-        let values = params![
+        let values = values![
             mailbox,
             side.side.as_str(),
             side.opened_ms,
@@ -332,7 +331,7 @@ impl Shelf for SqlTransaction<'_> {
             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)";
         self.sql.run(
             sql,
-            params![
+            values![
                 arrival,
                 mailbox,
                 message.side.as_str(),
@@ -345,7 +344,7 @@ impl Shelf for SqlTransaction<'_> {
         )?;
         let sql = "UPDATE wormhole_mailboxes
             SET messages = messages + 1, bytes = bytes + ?2 WHERE id = ?1";
-        self.sql.run(sql, params![mailbox, message.bytes()])?;
+        self.sql.run(sql, values![mailbox, message.bytes()])?;
         self.counters.add_message(message.bytes());
         Ok(())
     }
@@ -359,14 +358,14 @@ impl Shelf for SqlTransaction<'_> {
             "SELECT {MESSAGE_COLUMNS} FROM wormhole_messages
              WHERE mailbox = ?1 AND side = ?2 AND seqnum = ?3"
         );
-        let values = params![mailbox, side.as_str(), seqnum.as_u64()];
+        let values = values![mailbox, side.as_str(), seqnum.as_u64()];
         self.sql.optional(&sql, values, message_of)
     }
 
     fn highest(&mut self, mailbox: u64) -> Result<BTreeMap<Side, Seqnum>> {
         let sql = "SELECT side, max(seqnum) FROM wormhole_messages
             WHERE mailbox = ?1 AND seqnum IS NOT NULL GROUP BY side";
-        self.sql.all(sql, params![mailbox], side_and_seqnum)
+        self.sql.all(sql, values![mailbox], side_and_seqnum)
     }
 
     fn remove_phase(&mut self, mailbox: u64, side: &Side, phase: &Phase) -> Result<()> {
@@ -374,7 +373,7 @@ impl Shelf for SqlTransaction<'_> {
             "DELETE FROM wormhole_messages WHERE mailbox = ?1 AND side = ?2 AND phase = ?3
              RETURNING {MESSAGE_COLUMNS}"
         );
-        let values = params![mailbox, side.as_str(), phase.as_str()];
+        let values = values![mailbox, side.as_str(), phase.as_str()];
         let sizes: Vec<_> = self
             .sql
             .all(&sql, values, |row| Ok(message_of(row)?.bytes()))?;
@@ -387,7 +386,7 @@ impl Shelf for SqlTransaction<'_> {
              WHERE mailbox = ?1 AND side = ?2 AND seqnum IS NOT NULL AND seqnum <= ?3
              RETURNING {MESSAGE_COLUMNS}"
         );
-        let values = params![mailbox, side.as_str(), seqnum.as_u64()];
+        let values = values![mailbox, side.as_str(), seqnum.as_u64()];
         let sizes: Vec<_> = self
             .sql
             .all(&sql, values, |row| Ok(message_of(row)?.bytes()))?;
@@ -396,12 +395,12 @@ impl Shelf for SqlTransaction<'_> {
 
     fn acks(&mut self, mailbox: u64) -> Result<BTreeMap<Side, Seqnum>> {
         let sql = "SELECT side, seqnum FROM mailbox_message_acks WHERE mailbox = ?1";
-        self.sql.all(sql, params![mailbox], side_and_seqnum)
+        self.sql.all(sql, values![mailbox], side_and_seqnum)
     }
 
     fn ack(&mut self, mailbox: u64, author: &Side) -> Result<Option<Seqnum>> {
         let sql = "SELECT seqnum FROM mailbox_message_acks WHERE mailbox = ?1 AND side = ?2";
-        let values = params![mailbox, author.as_str()];
+        let values = values![mailbox, author.as_str()];
         self.sql.optional(sql, values, |row| seqnum_of(row.get(0)?))
     }
 
@@ -409,7 +408,7 @@ impl Shelf for SqlTransaction<'_> {
         let sql = "INSERT INTO mailbox_message_acks (mailbox, side, seqnum) VALUES (?1, ?2, ?3)
             ON CONFLICT (mailbox, side)
             DO UPDATE SET seqnum = excluded.seqnum";
-        let values = params![mailbox, author.as_str(), seqnum.as_u64()];
+        let values = values![mailbox, author.as_str(), seqnum.as_u64()];
         self.sql.run(sql, values).map(drop)
     }
 
@@ -422,7 +421,7 @@ impl Shelf for SqlTransaction<'_> {
                     (app, started_ms, waiting_ms, total_ms, result) VALUES (?1, ?2, ?3, ?4, ?5)";
                 let (started, waiting, total) =
                     (times.started_ms, times.waiting_ms, times.total_ms);
-                let values = params![app.as_str(), started, waiting, total, result.as_str()];
+                let values = values![app.as_str(), started, waiting, total, result.as_str()];
                 self.sql.run(sql, values)
             }
             Usage::Mailbox {
@@ -437,7 +436,7 @@ impl Shelf for SqlTransaction<'_> {
                 let (started, waiting, total) =
                     (times.started_ms, times.waiting_ms, times.total_ms);
                 let result = result.as_str();
-                let values = params![app.as_str(), for_nameplate, started, waiting, total, result];
+                let values = values![app.as_str(), for_nameplate, started, waiting, total, result];
                 self.sql.run(sql, values)
             }
             Usage::Bind {
@@ -451,7 +450,7 @@ impl Shelf for SqlTransaction<'_> {
                 let (implementation, version) = (&client.implementation, &client.version);
                 let (app, side) = (app.as_str(), side.as_str());
                 self.sql
-                    .run(sql, params![app, side, at_ms, implementation, version])
+                    .run(sql, values![app, side, at_ms, implementation, version])
             }
             Usage::Current {
                 started_ms,
@@ -466,7 +465,7 @@ impl Shelf for SqlTransaction<'_> {
                         at_ms = excluded.at_ms, blur_ms = excluded.blur_ms,
                         openings = excluded.openings";
                 self.sql
-                    .run(sql, params![started_ms, at_ms, blur_ms, openings])
+                    .run(sql, values![started_ms, at_ms, blur_ms, openings])
             }
         }
         .map(drop)

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::RngCore;
+use rand_core::{Rng};
 
 use super::{
     Added, Audience, Connection, Frame, MemoryShelf, Notice, Outcome, Reply, Request, Rules, Side,
@@ -30,7 +30,7 @@ pub struct MemoryServer<R> {
     connected: u32,
 }
 
-impl<R: RngCore> MemoryServer<R> {
+impl<R: Rng> MemoryServer<R> {
     /// An empty server.
     pub fn new(rng: R) -> Self {
         Self {

@@ -1,6 +1,6 @@
 //! Nameplates: the short numbers at the start of wormhole codes, which identify a mailbox.
 
-use rand_core::RngCore;
+use rand_core::{Rng};
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -50,7 +50,7 @@ redacted_debug!(Nameplate(..));
 /// are taken, `is_taken` whether one is.
 pub(super) fn pick<S, E>(
     state: &mut S,
-    rng: &mut impl RngCore,
+    rng: &mut impl Rng,
     mut taken: impl FnMut(&mut S, usize) -> Result<BTreeSet<Nameplate>, E>,
     mut is_taken: impl FnMut(&mut S, &Nameplate) -> Result<bool, E>,
 ) -> Result<Option<Nameplate>, E> {
@@ -76,7 +76,7 @@ pub(super) fn pick<S, E>(
 }
 
 /// A number below `bound`. The bias of a few parts in a billion is nobody's advantage.
-fn below(rng: &mut impl RngCore, bound: u32) -> u32 {
+fn below(rng: &mut impl Rng, bound: u32) -> u32 {
     let scaled = u64::from(rng.next_u32()) * u64::from(bound);
     (scaled >> 32) as u32
 }
@@ -86,7 +86,7 @@ mod tests {
     use std::convert::Infallible;
 
     use rand_chacha::ChaCha20Rng;
-    use rand_core::SeedableRng as _;
+    use rand_core::{SeedableRng as _};
 
     use super::*;
 

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::RngCore;
+use rand_core::{Rng};
 
 use super::connection::{Outcome, Request};
 use super::transaction::{MailboxRow, MailboxSide, NameplateSide, Shelf};
@@ -130,7 +130,7 @@ impl Rules {
         who: (&AppId, &Side),
         request: Request,
         now_ms: u64,
-        rng: &mut impl RngCore,
+        rng: &mut impl Rng,
     ) -> Result<(Answer<Outcome>, Option<Notice>), S::Error> {
         let mut notice = None;
         let outcome = match request {
@@ -202,7 +202,7 @@ impl Rules {
         transaction: &mut S,
         (app, side): (&AppId, &Side),
         now_ms: u64,
-        rng: &mut impl RngCore,
+        rng: &mut impl Rng,
     ) -> Result<Answer<Nameplate>, S::Error> {
         let picked = nameplate::pick(
             transaction,
@@ -230,7 +230,7 @@ impl Rules {
         (app, side): (&AppId, &Side),
         nameplate: &Nameplate,
         now_ms: u64,
-        (rng, notice): (&mut impl RngCore, &mut Option<Notice>),
+        (rng, notice): (&mut impl Rng, &mut Option<Notice>),
     ) -> Result<Answer<MailboxName>, S::Error> {
         let (number, mailbox) = match transaction.nameplate(app, nameplate)? {
             Some(row) => (row.number, row.mailbox),
@@ -608,7 +608,7 @@ fn enter<S: Shelf>(
 }
 
 /// A mailbox name that nobody guesses: 13 letters and digits of base32.
-fn random_name(rng: &mut impl RngCore) -> MailboxName {
+fn random_name(rng: &mut impl Rng) -> MailboxName {
     const LETTERS: [char; 32] = [
         'a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k', 'l', 'm', 'n', 'o', 'p', 'q', 'r',
         's', 't', 'u', 'v', 'w', 'x', 'y', 'z', '2', '3', '4', '5', '6', '7',

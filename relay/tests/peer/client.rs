@@ -3,7 +3,7 @@
 use std::io;
 use std::time::Duration;
 
-use rand_core::OsRng;
+use sealpost_testkit::system_rng;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
@@ -54,7 +54,7 @@ impl Session {
 
     /// Opens a Push Session on `stream`, expecting `relay` as the relay's key.
     pub(crate) async fn push_on(mut stream: TcpStream, relay: NoisePublic) -> io::Result<Self> {
-        let (state, hello) = channel::push_start(Prefix::SEALPOST, &relay, &mut OsRng).unwrap();
+        let (state, hello) = channel::push_start(Prefix::SEALPOST, &relay, &mut system_rng()).unwrap();
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await?;
         let mut buffer = RecordBuffer::new();
@@ -101,7 +101,7 @@ impl Session {
         device: &NoiseSecret,
     ) -> io::Result<Self> {
         let (state, hello) =
-            channel::receive_start(Prefix::SEALPOST, device, &relay, &mut OsRng).unwrap();
+            channel::receive_start(Prefix::SEALPOST, device, &relay, &mut system_rng()).unwrap();
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await?;
         let mut buffer = RecordBuffer::new();
@@ -206,7 +206,7 @@ pub(crate) fn device(number: u8) -> NoiseSecret {
 
 /// A device that no other test knows.
 pub(crate) fn new_device() -> NoiseSecret {
-    NoiseSecret::generate(&mut OsRng)
+    NoiseSecret::generate(&mut system_rng())
 }
 
 /// Returns a dummy envelope that starts with `number`.

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::OsRng;
+use sealpost_testkit::system_rng;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::NoiseSecret;
@@ -132,8 +132,8 @@ async fn nothing_identifying_is_logged_at_any_level() {
         return;
     };
     let folder = tempfile::tempdir().unwrap();
-    let key = NoiseSecret::generate(&mut OsRng);
-    let device = NoiseSecret::generate(&mut OsRng);
+    let key = NoiseSecret::generate(&mut system_rng());
+    let device = NoiseSecret::generate(&mut system_rng());
     let mut secrets = Secrets::default();
     for bytes in [
         key.as_bytes(),
@@ -264,7 +264,7 @@ async fn push_session(relay: &Relay, secrets: &mut Secrets) -> Session {
     let mut buffer = RecordBuffer::new();
     let mut stream = connect(relay.ports().push, secrets).await;
     let (state, hello) =
-        channel::push_start(Prefix::SEALPOST, &relay.public_key(), &mut OsRng).unwrap();
+        channel::push_start(Prefix::SEALPOST, &relay.public_key(), &mut system_rng()).unwrap();
     let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
     stream.write_all(&hello).await.unwrap();
     let reply = read_record(&mut stream, &mut buffer).await;
@@ -281,7 +281,7 @@ async fn receive_session(relay: &Relay, device: &NoiseSecret, secrets: &mut Secr
     let mut buffer = RecordBuffer::new();
     let mut stream = connect(relay.ports().receive, secrets).await;
     let (state, hello) =
-        channel::receive_start(Prefix::SEALPOST, device, &relay.public_key(), &mut OsRng).unwrap();
+        channel::receive_start(Prefix::SEALPOST, device, &relay.public_key(), &mut system_rng()).unwrap();
     let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
     stream.write_all(&hello).await.unwrap();
     let reply = read_record(&mut stream, &mut buffer).await;
@@ -302,7 +302,7 @@ async fn use_relay(relay: &Relay, device: &NoiseSecret, secrets: &mut Secrets) {
     for _ in 0..4 {
         let mut session = push_session(relay, secrets).await;
         for _ in 0..19 {
-            push(&mut session, &NoiseSecret::generate(&mut OsRng)).await;
+            push(&mut session, &NoiseSecret::generate(&mut system_rng())).await;
         }
     }
     let mut session = push_session(relay, secrets).await;
@@ -337,7 +337,7 @@ async fn use_web_port(relay: &Relay, secrets: &mut Secrets) {
     config.limits.header_read = Duration::from_millis(300);
     config.hosts = Hosts::Listed(vec!["canary-host.example".to_owned()]);
     let port = relay.open_web(config, None).unwrap();
-    let token = LinkToken::generate(&mut OsRng);
+    let token = LinkToken::generate(&mut system_rng());
     let mailbox = MailboxId::from_bytes(rand_bytes());
     secrets.add_bytes(token.as_bytes());
     secrets.add_bytes(&token.digest());
@@ -416,7 +416,7 @@ const WEB_SEQUENCE: u64 = 7_654_321;
 
 fn rand_bytes() -> [u8; 16] {
     let mut bytes = [0; 16];
-    rand_core::RngCore::fill_bytes(&mut OsRng, &mut bytes);
+    rand_core::Rng::fill_bytes(&mut system_rng(), &mut bytes);
     bytes
 }
 

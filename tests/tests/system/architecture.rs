@@ -178,7 +178,7 @@ const IMPURE: [(&str, &str); 19] = [
     ("ToSocketAddrs", "never looks a name up"),
     ("SystemTime", "gets `now_ms` as an argument"),
     ("Instant", "gets `now_ms` as an argument"),
-    ("OsRng", "gets its random numbers as an argument"),
+    ("system_rng", "gets its random numbers as an argument"),
     ("thread_rng", "gets its random numbers as an argument"),
     ("from_entropy", "gets its random numbers as an argument"),
     ("getrandom", "gets its random numbers as an argument"),

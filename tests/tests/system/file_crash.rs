@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::transfer::{TransferAccess, TransferSeed};
 use sealpost_testkit::tier::{by_tier, number_from};

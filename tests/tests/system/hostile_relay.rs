@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::Engine;
 use sealpost_engine::clock::{Clock as _, SteppedClock};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
@@ -151,7 +151,7 @@ impl Scene {
             tag: MessageTag::Sync,
             body: &text_body(text),
         };
-        seal(&sealing, &mut OsRng).unwrap()
+        seal(&sealing, &mut system_rng()).unwrap()
     }
 
     /// Returns the reader's admission, which is an envelope without a wrapper.

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use prost::Message as _;
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::core::timing::BACKOFF_MAX_MS;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::channel::ExpectPushHello;
@@ -51,7 +51,7 @@ struct TrueSealRelay {
 
 impl TrueSealRelay {
     async fn in_front_of(relay: TestRelayBuilder) -> Self {
-        let key = NoiseSecret::generate(&mut OsRng);
+        let key = NoiseSecret::generate(&mut system_rng());
         let relay = relay.key(key.clone()).start().await;
         let (ports, counts) = (relay.ports(), Arc::<Counts>::default());
         let receive = listen(&counts, move |device, _| forward(device, ports.receive)).await;
@@ -116,7 +116,7 @@ async fn check_pushes(
 ) -> anyhow::Result<()> {
     let mut relay = RelaySession::push_with(TRUESEAL, port, key.public()).await?;
     device.write_u8(PREFIX_ACCEPTED).await?;
-    let expect = ExpectPushHello::with_prefix(TRUESEAL, &key, &mut OsRng)?;
+    let expect = ExpectPushHello::with_prefix(TRUESEAL, &key, &mut system_rng())?;
     let (channel, reply) = expect.handle_hello(&record(&mut device).await?)?;
     device.write_all(&reply).await?;
     let (mut sealer, mut opener) = channel.split();

@@ -5,7 +5,8 @@ use std::process::Command;
 
 use hpke::kem::XWing;
 use hpke::{Deserializable, Kem as _};
-use rand_core::{CryptoRng, OsRng, RngCore, impls};
+use rand_core::{Infallible, TryCryptoRng, TryRng};
+use sealpost_engine::system_rng;
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_protocol::limit::{BODY_BYTES_MAX, KEY_BYTES, WRAPPER_HINT_BYTES};
@@ -27,7 +28,7 @@ fn published_x_wing_vectors_match() {
     };
     let vectors: Vec<Value> = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
     assert!(!vectors.is_empty());
-    let DeviceKeys { noise, signing } = DeviceSecrets::generate(&mut OsRng).keys();
+    let DeviceKeys { noise, signing } = DeviceSecrets::generate(&mut system_rng()).keys();
     for vector in vectors {
         let [seed, sk, pk, eseed, ct, ss] = ["seed", "sk", "pk", "eseed", "ct", "ss"]
             .map(|name| hex::decode(vector[name].as_str().unwrap()).unwrap());
@@ -59,11 +60,11 @@ fn python_opens_whole_and_split_wrappers() {
         skip::because("scripts/setup hasn't installed Python's cryptography");
         return;
     }
-    let device = DeviceSecrets::generate(&mut OsRng);
+    let device = DeviceSecrets::generate(&mut system_rng());
     let author = device.keys().signing;
-    let recipient = DeviceSecrets::generate(&mut OsRng).keys().noise;
-    let secret = PrekeySecret::generate(&mut OsRng);
-    let mut wrapping = Wrapping::new(secret.public(), &recipient, &author, &mut OsRng).unwrap();
+    let recipient = DeviceSecrets::generate(&mut system_rng()).keys().noise;
+    let secret = PrekeySecret::generate(&mut system_rng());
+    let mut wrapping = Wrapping::new(secret.public(), &recipient, &author, &mut system_rng()).unwrap();
     for body in [b"hello".to_vec(), vec![b'x'; BODY_BYTES_MAX]] {
         let sealing = Sealing {
             author: &device.signing,
@@ -73,7 +74,7 @@ fn python_opens_whole_and_split_wrappers() {
             tag: MessageTag::Sync,
             body: &body,
         };
-        let envelope = seal(&sealing, &mut OsRng).unwrap();
+        let envelope = seal(&sealing, &mut system_rng()).unwrap();
         let wrapped = wrapping.wrap(&envelope).unwrap();
         let mut inputs = json!({
             "seed": hex::encode(secret.to_bytes()),
@@ -107,23 +108,21 @@ fn open_in_python(inputs: &Value) -> Vec<u8> {
 /// An RNG that returns the bytes of a vector.
 struct Replay<'a>(&'a [u8]);
 
-impl RngCore for Replay<'_> {
-    fn next_u32(&mut self) -> u32 {
-        impls::next_u32_via_fill(self)
+impl TryRng for Replay<'_> {
+    type Error = Infallible;
+
+    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
+        rand_core::utils::next_word_via_fill(self)
     }
 
-    fn next_u64(&mut self) -> u64 {
-        impls::next_u64_via_fill(self)
+    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
+        rand_core::utils::next_word_via_fill(self)
     }
 
-    fn fill_bytes(&mut self, bytes: &mut [u8]) {
-        self.try_fill_bytes(bytes)
-            .expect("the vector has enough bytes");
-    }
-
-    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), rand_core::Error> {
-        self.0.read_exact(bytes).map_err(rand_core::Error::new)
+    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
+        self.0.read_exact(bytes).expect("the vector has enough bytes");
+        Ok(())
     }
 }
 
-impl CryptoRng for Replay<'_> {}
+impl TryCryptoRng for Replay<'_> {}

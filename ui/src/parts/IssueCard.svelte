@@ -95,7 +95,7 @@
       {#if issue.position !== null}
         <button type="button" class="button small" onclick={() => desk.openGroup(issue.group, issue.position ?? undefined)} data-testid="issue-show">{t("issues-show")}</button>
       {/if}
-      {#if issue.code !== "memberHeld"}
+      {#if issue.code !== "memberHeld" && issue.code !== "memberOutdated"}
         <button type="button" class="button small" disabled={busy} onclick={dismiss} data-testid="issue-dismiss" aria-label="{t('issues-dismiss')}: {words.what}">{t("issues-dismiss")}</button>
       {/if}
     </div>

@@ -3,7 +3,7 @@
 use anyhow::Context as _;
 use image::codecs::jpeg::JpegEncoder;
 use image::{Rgb, RgbImage};
-use rand_core::OsRng;
+use sealpost_bench::system_rng;
 use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::conversation::{Action, Attributes, MessageRef};
@@ -30,7 +30,7 @@ pub(crate) fn text(number: u64) -> String {
 
 /// The body of a message by `author`, followed by that of its reaction if it has one.
 pub(crate) fn bodies(number: u64, author: SigningPublic) -> anyhow::Result<Vec<Vec<u8>>> {
-    let new_message = || AppMessage::new(AppMessageKind::Text(text(number)), &mut OsRng);
+    let new_message = || AppMessage::new(AppMessageKind::Text(text(number)), &mut system_rng());
     let (message, mut bodies) = (new_message(), Vec::new());
     let id = message.id;
     bodies.push(match number % IMAGE_EVERY {
@@ -57,7 +57,7 @@ fn image(number: u64) -> anyhow::Result<FileOffer> {
         size: Some(IMAGE_BYTES),
         modified_s: 0,
     }])?;
-    let seed = TransferSeed::generate(&mut OsRng);
+    let seed = TransferSeed::generate(&mut system_rng());
     let access = TransferAccess::new(&seed, listing.encode().len().try_into()?, IMAGE_BYTES);
     let access = access.context("a transfer that is too large")?;
     let mut offer = FileOffer::new(access, &listing, SystemClock.now_ms() + WEEK_MS);

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
-use rand_core::OsRng;
+use sealpost_bench::system_rng;
 use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
@@ -135,7 +135,7 @@ impl Guest {
             tag: MessageTag::Sync,
             body,
         };
-        Ok(seal(&sealing, &mut OsRng)?)
+        Ok(seal(&sealing, &mut system_rng())?)
     }
 
     /// Writes messages as the app does, in the background.
@@ -166,7 +166,7 @@ fn options(folder: &Path, invitation: &Invitation) -> anyhow::Result<OpenOptions
     Ok(OpenOptions {
         directory: folder.to_owned(),
         namespace: Namespace::parse("guest")?,
-        profile_id: ProfileId::generate(&mut OsRng),
+        profile_id: ProfileId::generate(&mut system_rng()),
         relay: invitation.relay.clone(),
         device_name: "Ben".to_owned(),
         key_store: Arc::new(MemoryStore::new()),

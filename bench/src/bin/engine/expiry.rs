@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures_util::future::try_join_all;
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_engine::Engine;
 use sealpost_engine::clock::SteppedClock;
 use sealpost_engine::core::conversation::ConversationEvent;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Result;
 use image::ColorType;
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 
 /// A photo of this width has about 11 KiB, and so has its thumbnail, like that of a real photo.
 pub(crate) const SMALL_WIDTH: u32 = 104;

@@ -8,12 +8,13 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, bail};
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::channel::{self, Channel, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::version::Prefix;
 
+use crate::system_rng;
 use super::super::line::Line;
 use super::super::load::Load;
 use super::super::process::{self, Server, Start};
@@ -230,7 +231,7 @@ impl Publisher for Push {
         let session = self.session.as_mut().context("no session")?;
         let recipient = match self.relay.mode {
             Mode::Handshake => return Ok(()),
-            Mode::Spread(inboxes) => scattered_key(OsRng.next_u64() % inboxes),
+            Mode::Spread(inboxes) => scattered_key(system_rng().next_u64() % inboxes),
             Mode::Reused | Mode::Fresh => self.recipient,
         };
         session.add(&Frame::Push {
@@ -311,7 +312,7 @@ impl Session {
     async fn push(relay: Sealpost) -> anyhow::Result<Self> {
         let mut line = Line::connect(relay.push).await?;
         let mut records = RecordBuffer::new();
-        let (state, hello) = channel::push_start(Prefix::SEALPOST, &relay.key, &mut OsRng)?;
+        let (state, hello) = channel::push_start(Prefix::SEALPOST, &relay.key, &mut system_rng())?;
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         line.out.extend_from_slice(&hello);
         line.flush().await?;
@@ -323,7 +324,7 @@ impl Session {
         let mut line = Line::connect(relay.receive).await?;
         let mut records = RecordBuffer::new();
         let (state, hello) =
-            channel::receive_start(Prefix::SEALPOST, device, &relay.key, &mut OsRng)?;
+            channel::receive_start(Prefix::SEALPOST, device, &relay.key, &mut system_rng())?;
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         line.out.extend_from_slice(&hello);
         line.flush().await?;

@@ -1,6 +1,6 @@
 //! Sends and reads a group's messages, which are ordered by their arrival on this device.
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::history::StoredMessage;
@@ -68,7 +68,7 @@ fn text_message(text: String, id: Option<&str>) -> Result<AppMessage, Error> {
     if text.trim().is_empty() {
         return Err(ErrorCode::MessageEmpty.into());
     }
-    let mut message = AppMessage::new(AppMessageKind::Text(text), &mut OsRng);
+    let mut message = AppMessage::new(AppMessageKind::Text(text), &mut system_rng());
     if let Some(id) = id {
         message.id = read_client_id(id)?;
     }

@@ -1,5 +1,5 @@
 //! Builds the one entry that the list of delivery issues has for a member: its silence, its
-//! clock or its reported removal, together with the messages that have expired for it.
+//! clock, its version or its reported removal, together with the messages that have expired for it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -65,6 +65,7 @@ pub(super) fn views(
                 args.push(("reporter", Word(reporter.member_id().as_str().to_owned())));
                 ("memberHeld", now_ms)
             }
+            Some(MemberIssue::NeedsUpdate) => ("memberOutdated", now_ms),
             _ => (
                 "memberMissed",
                 missed.map_or(now_ms, |missed| missed.newest.at_ms),

@@ -10,7 +10,8 @@
 use image::{GenericImageView as _, Rgba, RgbaImage};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
+use sealpost_engine::system_rng;
 
 use super::location::patches;
 use super::*;
@@ -60,7 +61,7 @@ fn without_location(photo: &[u8]) -> Vec<u8> {
 
 fn noise(width: u32, height: u32) -> DynamicImage {
     let mut image = RgbImage::new(width, height);
-    OsRng.fill_bytes(&mut image);
+    system_rng().fill_bytes(&mut image);
     image.into()
 }
 

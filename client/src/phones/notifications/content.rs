@@ -1,7 +1,7 @@
 //! Builds a notification from what is stored at the moment of sending. Whatever was deleted, muted
 //! or unshared while it waited is therefore left out.
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::group::Engine;
 use sealpost_engine::internal::AddressedMessages;
@@ -87,7 +87,7 @@ impl Recipient<'_> {
                 let now_ms = self.phones.context.now_ms();
                 self.phones
                     .subscription(push)?
-                    .post(notification, now_ms, &mut OsRng)
+                    .post(notification, now_ms, &mut system_rng())
             }
             Channel::Ntfy => {
                 let topic = self.targets.topic().ok_or(PushOutcome::NotSubscribed)?;

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
+use sealpost_engine::system_rng;
 use sealpost_engine::keys::KeyStore as _;
 use sealpost_protocol::label;
 use sealpost_protocol::link::feed::GROUPS_KEY;
@@ -39,7 +40,7 @@ impl Page {
     /// Sends a request under an id that is marked as the page does it.
     pub(super) async fn ask(&self, mut request: Value) -> PayloadId {
         let mut id = [0; 16];
-        OsRng.fill_bytes(&mut id);
+        system_rng().fill_bytes(&mut id);
         let hash =
             Sha256::digest([label::PHONE_MESSAGE_ID, self.mailbox.as_bytes(), &id[..8]].concat());
         id[8..].copy_from_slice(&hash[..8]);

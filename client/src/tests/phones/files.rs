@@ -5,7 +5,7 @@ mod incoming;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_protocol::limit::CHUNK_STREAM_BYTES;
 use sealpost_protocol::link::feed::{Annotated, FileState, Files};
 use sealpost_protocol::transfer::{ChunkError, ChunkSealer, Entry, Listing, TransferSeed};
@@ -52,7 +52,7 @@ impl Upload {
             size: Some(bytes as u64),
             modified_s: 0,
         };
-        let seed = TransferSeed::generate(&mut OsRng);
+        let seed = TransferSeed::generate(&mut system_rng());
         let listing = Listing::new(vec![entry]).unwrap().encode();
         let offer = json!({
             "type": "offerFiles", "group": group, "caption": caption,
@@ -67,7 +67,7 @@ impl Upload {
                 content.fill(7);
                 Ok::<(), ChunkError>(())
             };
-            sealer.seal(index, &mut chunk, &mut OsRng, read).unwrap();
+            sealer.seal(index, &mut chunk, &mut system_rng(), read).unwrap();
             chunk
         });
         Self {

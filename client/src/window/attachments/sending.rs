@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
+use sealpost_engine::system_rng;
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions};
 use sealpost_protocol::internal::addressing::Addressing;
 
@@ -107,7 +108,7 @@ impl WindowSession {
         })
         .await?;
         let mut id = [0; 16];
-        OsRng.fill_bytes(&mut id);
+        system_rng().fill_bytes(&mut id);
         let outgoing = Outgoing {
             id,
             items: items?,

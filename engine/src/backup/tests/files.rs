@@ -1,10 +1,10 @@
 //! Tests of the chunks and tombstones in a backup.
 
-use rand_core::OsRng;
 use sealpost_protocol::transfer::{
     ChunkSealer, Entry, FileOffer, Listing, TransferAccess, TransferSeed,
 };
 
+use crate::os::system_rng;
 use super::stopped::{made_by_hand, made_ready, message_part};
 use super::*;
 use crate::core::backup_record::{
@@ -34,7 +34,7 @@ fn offer(position: u8) -> [Kind; 3] {
             Ok::<(), TransferError>(())
         };
         let mut chunk = Vec::new();
-        sealer.seal(index, &mut chunk, &mut OsRng, fill).unwrap();
+        sealer.seal(index, &mut chunk, &mut system_rng(), fill).unwrap();
         Kind::Chunk(chunk)
     };
     let message = MessagePart {

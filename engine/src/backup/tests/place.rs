@@ -28,7 +28,7 @@ fn contents(left_out: usize) -> Contents {
 async fn made(contents: Contents, to: &Path, progress: Progress) -> Result<Counts, BackupError> {
     let (to, runtime) = (to.to_owned(), Handle::current());
     tokio::task::spawn_blocking(move || {
-        let rng = &mut rand_core::OsRng;
+        let rng = &mut crate::os::system_rng();
         let writer = BackupWriter::new(&contents, &[], &progress, &runtime);
         writer
             .write_file(&to, PASSPHRASE, rng)
@@ -122,7 +122,7 @@ async fn what_others_put_beside_it_neither_keeps_a_backup_nor_goes() {
         assert!(made.unwrap().success());
     }
     let place = Place::of(&file).unwrap();
-    let working = Unfinished::start(&place, &mut rand_core::OsRng).unwrap();
+    let working = Unfinished::start(&place, &mut crate::os::system_rng()).unwrap();
     made(contents(0), &file, Progress::default()).await.unwrap();
     let names = beside(&file);
     assert!(!names.contains(&left.to_owned()), "it was abandoned");
@@ -140,7 +140,7 @@ fn a_folder_that_can_not_be_synced_is_not_told_as_nothing_written() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("a");
     let place = Place::of(&file).unwrap();
-    let unfinished = Unfinished::start(&place, &mut rand_core::OsRng).unwrap();
+    let unfinished = Unfinished::start(&place, &mut crate::os::system_rng()).unwrap();
     let outcome =
         unfinished.put_in_place_and(&place, |_| Err(io::ErrorKind::PermissionDenied.into()));
     let said = BackupError::NotSynced(io::ErrorKind::PermissionDenied);

@@ -67,7 +67,7 @@ async fn a_restore_that_fails_leaves_nothing() {
         &file,
         PASSPHRASE,
         &Progress::default(),
-        &mut rand_core::OsRng,
+        &mut crate::os::system_rng(),
     );
     assert_eq!(
         outcome.err(),
@@ -87,7 +87,7 @@ async fn a_restore_that_is_killed_before_it_counts_leaves_nothing_at_the_next_st
     let opener = super::super::seal::Opener::start(fs::File::open(&file).unwrap(), PASSPHRASE);
     let progress = Progress::default();
     staging
-        .fill(opener.unwrap(), &progress, &mut rand_core::OsRng)
+        .fill(opener.unwrap(), &progress, &mut crate::os::system_rng())
         .unwrap();
     assert_eq!(progress.so_far(), (301, Some(301)));
     // No destructor runs in a program that is killed.
@@ -112,7 +112,7 @@ async fn a_restore_that_is_killed_once_it_counts_is_whole_at_the_next_start() {
         let staging = Staging::start(&profile, &*new.keys).unwrap();
         let opener = super::super::seal::Opener::start(fs::File::open(&file).unwrap(), PASSPHRASE);
         let progress = Progress::default();
-        let filled = staging.fill(opener.unwrap(), &progress, &mut rand_core::OsRng);
+        let filled = staging.fill(opener.unwrap(), &progress, &mut crate::os::system_rng());
         let (restored, plan) = filled.unwrap();
         let ready = staging.make_ready(&plan).unwrap();
         std::mem::forget(staging);
@@ -141,7 +141,7 @@ async fn a_restore_that_is_killed_once_it_counts_is_whole_at_the_next_start() {
 pub(super) fn made_ready(home: &Home, profile: &Profile, file: &Path) -> Restored {
     let staging = Staging::start(profile, &*home.keys).unwrap();
     let opener = super::super::seal::Opener::start(fs::File::open(file).unwrap(), PASSPHRASE);
-    let filled = staging.fill(opener.unwrap(), &Progress::default(), &mut rand_core::OsRng);
+    let filled = staging.fill(opener.unwrap(), &Progress::default(), &mut crate::os::system_rng());
     let (restored, plan) = filled.unwrap();
     staging.make_ready(&plan).unwrap();
     std::mem::forget(staging);
@@ -171,7 +171,7 @@ async fn a_restore_beside_one_that_waits_fails_and_touches_nothing_of_it() {
     let keys = new.keys.len();
     let staging = Staging::start(&profile, &*new.keys).unwrap();
     let opener = super::super::seal::Opener::start(fs::File::open(&file).unwrap(), PASSPHRASE);
-    let filled = staging.fill(opener.unwrap(), &Progress::default(), &mut rand_core::OsRng);
+    let filled = staging.fill(opener.unwrap(), &Progress::default(), &mut crate::os::system_rng());
     let (restored, plan) = filled.unwrap();
     let outcome = staging.commit(&restored.groups, &plan);
     assert!(matches!(outcome, Err(BackupError::Unwritable(_))));

@@ -30,6 +30,8 @@ pub enum MemberIssue {
         /// The other member.
         reporter: SigningPublic,
     },
+    /// The member needs an update. Its messages wait for that, so this issue can't be dismissed.
+    NeedsUpdate,
 }
 
 /// The stored record of when one member was heard. Its times are coarse, so that it rarely changes.
@@ -111,7 +113,8 @@ impl Contact {
         wait.has_stayed_full = wait
             .full_since_ms
             .is_some_and(|since_ms| now_ms - since_ms >= ANSWER_OVERDUE_MS);
-        // An older member answers nothing, so only a full inbox says that it doesn't read.
+        // A member that needs an update may answer nothing, so only
+        // a full inbox says that it doesn't read.
         if !seen.expects_answers && !is_full && !wait.is_silent {
             self.wait = None;
         }

@@ -1,7 +1,6 @@
 //! What every part of a [`Device`](super::device::Device) works with, and the ways to send.
 
-use rand_core::CryptoRngCore;
-use sealpost_protocol::control_message::Capabilities;
+use rand_core::{CryptoRng};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 
@@ -51,11 +50,6 @@ impl Context {
             name: self.identity.name().clone(),
             keys: self.identity.keys(),
         })
-    }
-
-    /// Whether the member sends summaries, if its announcement has arrived.
-    pub(crate) fn compares_with(&self, member: &SigningPublic) -> Option<bool> {
-        self.members.has_feature(member, Capabilities::REPAIR)
     }
 }
 
@@ -169,7 +163,7 @@ impl Context {
         recipient: NoisePublic,
         body: &[u8],
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Option<u64> {
         let (sequence, envelope) = self.seal_untracked(recipient, body, now_ms, rng)?;
         let push = Push {
@@ -187,7 +181,7 @@ impl Context {
         recipient: NoisePublic,
         body: &[u8],
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Option<(u64, Vec<u8>)> {
         let sequence = self.take_sequence(now_ms).ok()?;
         let sealing = Sealing {

@@ -1,6 +1,6 @@
 //! This device's keys and name, and the sequence numbers that it has used with those keys.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
@@ -33,7 +33,7 @@ impl Identity {
     }
 
     /// Generates new keys. If this happens twice in one step, only the last keys are saved.
-    pub(crate) fn replace(&mut self, rng: &mut impl CryptoRngCore, step: &mut Step) {
+    pub(crate) fn replace(&mut self, rng: &mut impl CryptoRng, step: &mut Step) {
         *self = Self::restore(DeviceSecrets::generate(rng), self.name.clone(), 0);
         let changes = &mut step.changes;
         changes.retain(|change| !matches!(change, Change::IdentityReplaced(_)));

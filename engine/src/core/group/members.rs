@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::manifest;
 
@@ -156,13 +157,21 @@ impl Members {
     }
 
     pub(crate) fn has_announced(&self, member: &SigningPublic) -> bool {
-        self.pin(member)
-            .is_some_and(|pin| pin.announcement.is_some())
+        self.capabilities(member).is_some()
     }
 
-    /// Whether the member has the feature with this bit, if its announcement has arrived.
-    pub(crate) fn has_feature(&self, member: &SigningPublic, feature: u64) -> Option<bool> {
+    /// Whether the member has announced every feature that this device relies on.
+    pub(crate) fn is_current(&self, member: &SigningPublic) -> bool {
+        self.capabilities(member).is_some_and(Capabilities::is_current)
+    }
+
+    /// Whether the member sends receipts, if its announcement has arrived.
+    pub(crate) fn sends_receipts(&self, member: &SigningPublic) -> Option<bool> {
+        Some(self.capabilities(member)?.features & Capabilities::RECEIPTS != 0)
+    }
+
+    pub(crate) fn capabilities(&self, member: &SigningPublic) -> Option<Capabilities> {
         let (_, stated) = self.pin(member)?.announcement.as_ref()?;
-        Some(stated.capabilities.features & feature != 0)
+        Some(stated.capabilities)
     }
 }

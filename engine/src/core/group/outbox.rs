@@ -8,6 +8,7 @@
 //! - A lane pushes its queue's copies in sequence order and skips none, so a copy that awaits a
 //!   retry blocks those behind it. Only control messages may overtake, and only while all `Sync`
 //!   copies for the recipient are *held*, for example until the user confirms the pairing words.
+//! - A copy that is [parked](parking) is on no lane, and so blocks none.
 //! - At most one batch per lane, and [`timing::PUSHES_IN_FLIGHT_MAX`] per relay, are in flight.
 //! - A copy is removed only when its recipient confirms it, or it fails permanently, expires or is
 //!   withdrawn. If no confirmation can be expected, the acknowledgements of its relays are enough.
@@ -23,6 +24,7 @@ mod contact;
 pub(super) mod holds;
 mod keeping;
 pub mod marks;
+mod parking;
 pub(super) mod pusher;
 mod pushing;
 mod querying;
@@ -42,7 +44,7 @@ use self::marks::Cursor;
 use self::pushing::InFlight;
 pub(in crate::core) use self::pushing::Ready;
 use self::queue::Queue;
-pub(in crate::core) use self::routing::{Recipient, Relay, Stage, Support, Topology};
+pub(in crate::core) use self::routing::{Recipient, Relay, Stage, Topology};
 pub(in crate::core) use self::undelivered::Unconfirmed;
 use super::inbox;
 use super::issue::{DeliveryIssue, SendFailure};
@@ -218,11 +220,7 @@ impl Outbox {
             queued.is_some_and(|queued| is_expired(queued.kind, now_ms))
         };
         let copies = self.queues.iter().flat_map(|(noise, queue)| {
-            let expired = queue
-                .copies
-                .sync
-                .iter()
-                .filter(|sequence| has_expired(sequence));
+            let expired = queue.copies.all_sync().filter(|sequence| has_expired(sequence));
             expired
                 .filter(move |sequence| !queue.is_pushing(**sequence))
                 .map(|sequence| (*noise, *sequence))
@@ -285,10 +283,9 @@ impl Outbox {
                 sync: spared(queue),
                 ..Cursor::END
             };
-            queue
-                .copies
-                .between(spared, Cursor::END)
-                .map(|sequence| (*noise, sequence))
+            let parked = queue.copies.parked.iter().filter(move |_| spared.sync < u64::MAX);
+            let unspared = queue.copies.between(spared, Cursor::END);
+            unspared.chain(parked.copied()).map(|sequence| (*noise, sequence))
         });
         let (copies, is_complete) = take_up_to(copies, self.removal_budget());
         self.removed = self.removed.saturating_add(copies.len());
@@ -372,7 +369,7 @@ impl Outbox {
             .filter_map(|id| self.sequences.get(id))
             .flat_map(|sequence| self.queues.values().map(move |queue| (queue, *sequence)))
             .filter(|(queue, sequence)| {
-                queue.copies.sync.contains(sequence) && is_match(queue, *sequence)
+                queue.copies.is_sync(*sequence) && is_match(queue, *sequence)
             })
             .map(|(queue, sequence)| (queue.recipient.noise, sequence))
             .collect()
@@ -399,18 +396,18 @@ impl Outbox {
 
     /// Whether any copy has yet to reach a relay that counts.
     pub(super) fn has_waiting(&self) -> bool {
-        self.queues.values().any(Queue::has_waiting)
+        self.queues.values().any(Queue::has_unsent)
     }
 
-    /// Like [`Self::has_waiting`], but ignores the members that no copy can reach any more. While
-    /// leaving, that includes those that have no room for the leave.
+    /// Like [`Self::has_waiting`], but ignores parked copies and, while leaving, the members that
+    /// have no room for the leave.
     pub(super) fn has_deliverable(&self, is_leaving: bool) -> bool {
         let is_skipped = |queue: &Queue| {
             let stays_full = queue.is_inbox_full() && queue.contact.has_stayed_full();
             is_leaving && (stays_full || queue.lacks_room_for_leave())
         };
         let mut queues = self.queues.values().filter(|queue| !is_skipped(queue));
-        queues.any(|queue| queue.has_waiting() && !queue.is_stranded)
+        queues.any(Queue::has_waiting)
     }
 
     pub(super) fn waiting_copies(&self, counts: impl Fn(&DeviceKeys) -> bool) -> usize {

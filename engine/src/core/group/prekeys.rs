@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::wrapper::{Encapsulation, Prekey, PrekeyId, PrekeySecret, PrekeyStatus};
 
@@ -45,9 +45,9 @@ pub type Prekeys = BTreeMap<SigningPublic, Exchange>;
 pub enum Protection {
     /// Messages are wrapped in both directions.
     Protected,
-    /// The two haven't exchanged prekeys yet. A member that announces nothing stays like this.
+    /// The two haven't exchanged prekeys yet.
     Waiting,
-    /// The member's program has no prekeys.
+    /// The member's program needs an update, so its messages wait.
     TooOld,
     /// For over a day, the member hasn't confirmed a new prekey, so the old one can't be erased.
     Unconfirmed {
@@ -98,7 +98,7 @@ pub struct OwnPrekey {
 }
 
 impl OwnPrekey {
-    fn new(generation: u64, now_ms: u64, rng: &mut impl CryptoRngCore) -> Self {
+    fn new(generation: u64, now_ms: u64, rng: &mut impl CryptoRng) -> Self {
         Self {
             secret: PrekeySecret::generate(rng),
             generation,
@@ -136,7 +136,7 @@ enum Reaction {
 }
 
 impl Exchange {
-    fn new(now_ms: u64, rng: &mut impl CryptoRngCore) -> Self {
+    fn new(now_ms: u64, rng: &mut impl CryptoRng) -> Self {
         Self {
             current: OwnPrekey::new(1, now_ms, rng),
             previous: None,
@@ -245,7 +245,7 @@ impl Exchange {
         &mut self,
         activity: &mut Activity,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> bool {
         let is_long_ago = |at_ms: u64| at_ms.abs_diff(now_ms) >= RECOVERY_INTERVAL_MS;
         let last = match (activity.lost.take(), self.rotation_ms(activity, now_ms)) {
@@ -261,12 +261,10 @@ impl Exchange {
         true
     }
 
-    /// `is_capable` is what the member has announced about prekeys, if anything.
-    fn protection(&self, is_capable: Option<bool>, now_ms: u64) -> Protection {
+    fn protection(&self, now_ms: u64) -> Protection {
         let since_ms = self.current.made_ms;
         let is_overdue = now_ms.saturating_sub(since_ms) > UNCONFIRMED_SHOWN_AFTER_MS;
         match self.previous {
-            _ if is_capable == Some(false) => Protection::TooOld,
             _ if self.theirs.is_none() => Protection::Waiting,
             None if !self.current.is_confirmed => Protection::Waiting,
             Some(_) if is_overdue => Protection::Unconfirmed { since_ms },

@@ -4,9 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sealpost_protocol::access::{AccessToken, MemberToken};
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::interface::is_public;
-use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
+use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::limit::{GROUP_HOSTS_MAX, GROUP_SERVERS_MAX};
 use sealpost_protocol::relay_statement::HostedRelay;
 
@@ -198,19 +197,14 @@ impl Relays {
         self.routes.iter().find(|route| route.key == relay)
     }
 
-    /// Whether a present or former member is served on all relays, and not only on home.
-    pub(crate) fn serves_everywhere(
-        &self,
-        cx: &Context,
-        member: &SigningPublic,
-        now_ms: u64,
-    ) -> bool {
-        let is_recent = || {
-            let record = self.list.members.get(member);
-            record.is_none_or(|of| now_ms.saturating_sub(of.since_ms) < UNANNOUNCED_MEMBER_MS)
-        };
-        let announced = cx.members.has_feature(member, Capabilities::SEVERAL_RELAYS);
-        cx.members.pin(member).is_some() && announced.unwrap_or_else(is_recent)
+    /// Whether a member has announced too few features, or nothing for 30 days. Until then it is a
+    /// newcomer, whose announcement may be on its way. The list records since when it is a member.
+    pub(crate) fn needs_update(&self, cx: &Context, member: &SigningPublic, now_ms: u64) -> bool {
+        match cx.members.capabilities(member) {
+            Some(announced) => !announced.is_current(),
+            None => (self.list.members.get(member))
+                .is_some_and(|of| now_ms.saturating_sub(of.since_ms) >= UNANNOUNCED_MEMBER_MS),
+        }
     }
 
     /// Sorts `routes`, which are in the group's order of preference, by their use to a newcomer.
@@ -218,27 +212,6 @@ impl Relays {
     /// This device reaches its own relay whatever its firewall does, so that one comes first only
     /// while members are heard there. A relay behind a VPN comes last.
     pub(crate) fn sort_for_newcomer(&self, cx: &Context, routes: &mut [&RelayRoute]) {
-        let may_be_old = |member: &&DeviceKeys| {
-            cx.members
-                .has_feature(&member.signing, Capabilities::SEVERAL_RELAYS)
-                != Some(true)
-        };
-        if let Some(old) = cx
-            .members
-            .others()
-            .map(|member| &member.keys)
-            .find(may_be_old)
-        {
-            // The newcomer may be old too, and two old members need the same home.
-            let read = cx
-                .outbox
-                .heard_on(&old.noise)
-                .or(cx.outbox.primary_of(&old.noise));
-            if routes.first().is_some_and(|first| first.is_own) {
-                routes.sort_by_key(|route| Some(route.key) != read);
-            }
-            return;
-        }
         // A user who gives out a VPN's address has chosen this device's relay.
         let own = self.list.hosted_by(cx.own_key());
         let given_out = own.and_then(|own| own.other_addresses().first());
@@ -299,10 +272,7 @@ impl Relays {
             .iter()
             .any(|relay| relay.state <= ListedState::Active);
         // A member that has announced nothing may have joined through any of the retired relays.
-        let has_unannounced = cx.members.others().any(|member| {
-            let pin = cx.members.pin(&member.keys.signing);
-            pin.is_some_and(|pin| pin.announcement.is_none())
-        });
+        let has_unannounced = cx.members.others().any(|of| !cx.members.has_announced(&of.keys.signing));
         let mut ended = BTreeMap::<ListedState, usize>::new();
         selected.retain(|relay| {
             if !relay.state.has_ended() || self.keeps_route(relay.key) {

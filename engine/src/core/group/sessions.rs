@@ -299,8 +299,11 @@ impl Sessions {
 
     /// Whether `Sync` messages wait until the inbox is read.
     pub(crate) fn awaits_inbox(&self, cx: &Context) -> bool {
-        let reads_first = cx.inbox.has_handler() || !self.sends_without_handler;
-        reads_first && cx.is_member() && !self.connections.allows_sending()
+        self.reads_before_sending(cx) && cx.is_member() && !self.connections.allows_sending()
+    }
+
+    pub(crate) const fn reads_before_sending(&self, cx: &Context) -> bool {
+        cx.inbox.has_handler() || !self.sends_without_handler
     }
 
     pub(crate) const fn wants_session(&self, cx: &Context) -> bool {

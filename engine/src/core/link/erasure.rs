@@ -3,7 +3,7 @@
 //! Processes one row of the erase queue: sends the `bye`, then erases the mailbox, retrying for 30
 //! days. The `bye` was sealed before the link's key was deleted, so that key isn't needed.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 
 use super::clock::ClockJump;
 use super::retry::Verdict;
@@ -47,7 +47,7 @@ impl Erasure {
         id: RequestId,
         answer: Answer,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         self.now_ms = now_ms;
         if self.asked.take_if(|asked| *asked == id).is_none() {

@@ -6,7 +6,7 @@
 //! Invariants: a step's writes commit before its request is sent; each process claims the mailbox
 //! before any other request; a link that has ended does nothing more.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::limit::{LINK_BODY_BYTES_MAX, LINK_COLLAPSE_BYTES_MAX};
 use sealpost_protocol::link::key::{LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
@@ -179,7 +179,7 @@ impl Link {
     }
 
     /// Begins: claims, fetches, sends.
-    pub fn start(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn start(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         self.pump(now_ms, rng);
     }
@@ -195,7 +195,7 @@ impl Link {
         (kind, body): (RowKind, Vec<u8>),
         id: Option<PayloadId>,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<PayloadId, QueueError> {
         self.enter(now_ms);
         if self.is_over {
@@ -235,14 +235,14 @@ impl Link {
     }
 
     /// The network is back, or the person wants it now.
-    pub fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         self.hurry();
         self.pump(now_ms, rng);
     }
 
     /// Somebody looks, or nobody does any more. Somebody does at first.
-    pub fn set_visible(&mut self, is_visible: bool, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn set_visible(&mut self, is_visible: bool, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         if is_visible && !self.is_visible {
             self.hurry();
@@ -261,7 +261,7 @@ impl Link {
     }
 
     /// A time that [`Link::next_timer`] named has come.
-    pub fn handle_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         for id in self.outbox.expired(now_ms) {
             let reason = RowFailure::Expired;
@@ -309,7 +309,7 @@ impl Link {
         id: RequestId,
         answer: Answer,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         self.enter(now_ms);
         let Some((_, asked)) = self.asked.take_if(|(asked, _)| *asked == id) else {
@@ -412,7 +412,7 @@ impl Link {
         }
     }
 
-    fn back_off(&mut self, asked: Asked, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    fn back_off(&mut self, asked: Asked, now_ms: u64, rng: &mut impl CryptoRng) {
         self.retry
             .fail_with_jitter(timing::BACKOFF_MAX_MS, now_ms, rng);
         self.request_head();
@@ -431,7 +431,7 @@ impl Link {
     }
 
     /// The mailbox isn't there: claims it, once; then waits.
-    fn miss(&mut self, asked: Asked, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    fn miss(&mut self, asked: Asked, now_ms: u64, rng: &mut impl CryptoRng) {
         if asked == Asked::Prune {
             self.end_fetch();
         }
@@ -499,7 +499,7 @@ impl Link {
 
     /// The person unpairs: everything of the link goes, whether the relay can be reached or
     /// not. What is left to do, without the key, is in the erase queue.
-    pub fn unpair(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn unpair(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         if self.is_over {
             return;
@@ -582,7 +582,7 @@ impl Link {
     }
 
     /// Asks the next thing, if there is one and nothing is unanswered.
-    pub(super) fn pump(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn pump(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.is_over {
             return;
         }

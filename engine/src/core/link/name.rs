@@ -3,7 +3,7 @@
 //! It is random, never sent, and unrelated to the link's key or id, so it can safely appear on a
 //! command line or in an event.
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng};
 
 /// Characters of a name.
 const CHARS: usize = 12;
@@ -18,7 +18,7 @@ pub struct LinkName(String);
 impl LinkName {
     /// Draws a new name.
     #[must_use]
-    pub fn generate(rng: &mut (impl RngCore + CryptoRng)) -> Self {
+    pub fn generate(rng: &mut impl CryptoRng) -> Self {
         let mut random = [0_u8; CHARS];
         rng.fill_bytes(&mut random);
         let letters = random
@@ -46,7 +46,7 @@ redacted_debug!(LinkName);
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha20Rng;
-    use rand_core::SeedableRng;
+    use rand_core::{SeedableRng};
 
     use super::*;
 

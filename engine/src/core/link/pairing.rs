@@ -23,7 +23,7 @@ pub mod step;
 #[cfg(test)]
 mod tests;
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::limit::LINK_PAIRING_MS;
 use sealpost_protocol::link::code::PairingCode;
 use sealpost_protocol::link::key::{LinkId, LinkKey, LinkKeys, Role};
@@ -104,7 +104,7 @@ impl LinkPairing {
         (key, id): (LinkKey, LinkId),
         my_name: &str,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Self {
         let side = Side::A(ShowingA::new(rng));
         Self::new(Role::A, (key, id), my_name, side, now_ms)
@@ -117,7 +117,7 @@ impl LinkPairing {
         code: &PairingCode,
         (my_name, my_platform): (&str, &str),
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Self {
         let side = Side::B(JoiningB::new(my_platform, rng));
         let link = (code.key().clone(), code.id());
@@ -180,7 +180,7 @@ impl LinkPairing {
         id: RequestId,
         answer: Answer,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         if !self.enter(now_ms) {
             return;
@@ -230,7 +230,7 @@ impl LinkPairing {
         self.pump(now_ms);
     }
 
-    fn run_errand(&mut self, errand: Errand, is_new: bool, rng: &mut impl CryptoRngCore) {
+    fn run_errand(&mut self, errand: Errand, is_new: bool, rng: &mut impl CryptoRng) {
         self.errand = None;
         match errand {
             Errand::ClaimCode if self.role == Role::B && is_new => {
@@ -249,7 +249,7 @@ impl LinkPairing {
     }
 
     /// The watch on the code's mailbox saw something.
-    pub fn handle_watch(&mut self, event: WatchEvent, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_watch(&mut self, event: WatchEvent, now_ms: u64, rng: &mut impl CryptoRng) {
         if !self.enter(now_ms) || !self.is_watching {
             return;
         }
@@ -390,7 +390,7 @@ impl LinkPairing {
         kind: Kind,
         id: PayloadId,
         body: &[u8],
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         match (&self.side, kind) {
             (_, Kind::Bye) => self.fail(PairingFailure::PeerCancelled),

@@ -3,7 +3,7 @@
 //! Owns the [`Verdict`]s and the jitter of a link's backoff. Every request is safe to repeat, so no
 //! verdict is needed for "it may have happened".
 
-use rand_core::RngCore;
+use rand_core::{Rng};
 
 use super::step::{Answer, Done, RefusedError};
 use super::timing;
@@ -74,20 +74,20 @@ impl From<Answer> for Verdict {
 
 impl Backoff {
     /// Counts a request without an answer, and waits `rand(0.5 … 1.0) × min(cap, 1 s × 2^n)`.
-    pub(super) fn fail_with_jitter(&mut self, cap_ms: u64, now_ms: u64, rng: &mut impl RngCore) {
+    pub(super) fn fail_with_jitter(&mut self, cap_ms: u64, now_ms: u64, rng: &mut impl Rng) {
         let half = self.next_pause_ms(timing::BACKOFF_FIRST_MS, cap_ms) / 2;
         self.wait(half.saturating_add(below(half, rng)), now_ms);
     }
 
     /// Waits as long as the relay asks for, moved by up to a fifth to either side.
-    pub(super) fn wait_as_asked(&mut self, asked_ms: u64, now_ms: u64, rng: &mut impl RngCore) {
+    pub(super) fn wait_as_asked(&mut self, asked_ms: u64, now_ms: u64, rng: &mut impl Rng) {
         let wait_ms = jittered_ms(asked_ms, timing::RETRY_AFTER_JITTER_PERCENT, rng.next_u64());
         self.wait(wait_ms, now_ms);
     }
 }
 
 /// A number from 0 to `most`.
-fn below(most: u64, rng: &mut impl RngCore) -> u64 {
+fn below(most: u64, rng: &mut impl Rng) -> u64 {
     let values = most.saturating_add(1);
     rng.next_u64().checked_rem(values).unwrap_or(0)
 }
@@ -95,7 +95,7 @@ fn below(most: u64, rng: &mut impl RngCore) -> u64 {
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha12Rng;
-    use rand_core::SeedableRng;
+    use rand_core::{SeedableRng};
 
     use super::super::step::Refused;
     use super::*;

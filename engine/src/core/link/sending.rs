@@ -4,7 +4,7 @@
 //! same bytes and number; a pending envelope is dropped as soon as another outbox row is next; a
 //! full mailbox is never retried in a busy loop.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::limit::LINK_LAST_MAX;
 use sealpost_protocol::link::envelope;
 use sealpost_protocol::link::payload::{Ack, Header, Kind, Payload, PayloadId};
@@ -91,7 +91,7 @@ impl Owed {
 
 impl Link {
     /// Asks for what the sender needs next; whether there was something to ask.
-    pub(super) fn send_next(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) -> bool {
+    pub(super) fn send_next(&mut self, now_ms: u64, rng: &mut impl CryptoRng) -> bool {
         if self.is_held_back(now_ms) {
             return false;
         }
@@ -152,7 +152,7 @@ impl Link {
         owner: Owner,
         known: Known,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> bool {
         self.sending
             .pending
@@ -185,7 +185,7 @@ impl Link {
         owner: Owner,
         sequence: u64,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Option<Pending> {
         let ack = self.current_ack();
         let (header, body) = match owner {
@@ -221,7 +221,7 @@ impl Link {
     pub(super) fn sealed_bye(
         &self,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Option<(u64, Vec<u8>)> {
         let last = self.sending.known.map_or(0, |known| known.last);
         let sequence = last.max(self.row.floor).saturating_add(1);
@@ -235,7 +235,7 @@ impl Link {
         &self,
         payload: &Payload,
         sequence: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Option<Vec<u8>> {
         let payload = payload.encode(self.announced_epoch()).ok()?;
         envelope::seal(&self.keys, self.role.writes(), sequence, &payload, rng).ok()
@@ -412,7 +412,7 @@ impl Link {
     }
 }
 
-fn plain_header(kind: Kind, ack: Option<Ack>, now_ms: u64, rng: &mut impl CryptoRngCore) -> Header {
+fn plain_header(kind: Kind, ack: Option<Ack>, now_ms: u64, rng: &mut impl CryptoRng) -> Header {
     Header {
         kind,
         id: PayloadId::generate(rng),

@@ -3,7 +3,7 @@
 //! Frames are only hints. The incoming direction is watched while the user is looking, and the
 //! outgoing direction only while it is full.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::limit::LINK_SLOTS;
 use sealpost_protocol::link::key::Direction;
 
@@ -35,7 +35,7 @@ impl Watch {
         self.is_limited = false;
     }
 
-    fn fail(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    fn fail(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         let open_ms = now_ms.saturating_sub(self.opened_ms);
         self.was_lost = self.retry.failures == 0 && open_ms >= timing::BACKOFF_FIRST_MS;
         self.retry
@@ -66,7 +66,7 @@ impl Link {
         direction: Direction,
         event: WatchEvent,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         self.enter(now_ms);
         let watch = self.watch_mut(direction);
@@ -103,7 +103,7 @@ impl Link {
         direction: Direction,
         close: WatchClose,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         if close == WatchClose::Erased {
             self.end_by_close(now_ms);

@@ -77,7 +77,7 @@ impl FileRelay {
 /// What is known about an upload and its recipients.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Placement {
-    /// The only relay that some recipient is known to use.
+    /// The relay on which the only recipient was last heard.
     pub(crate) shared: Option<NoisePublic>,
     /// The relay that has the beginning of the upload.
     pub(crate) started: Option<NoisePublic>,

@@ -5,7 +5,7 @@
 //! messages that the server hasn't echoed follow in order. A wormhole opened by a code sends only
 //! the key exchange until its nameplate is released.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::wormhole::Phase;
 use sealpost_protocol::wormhole::frame::{ClientFrame, Welcome};
 
@@ -68,7 +68,7 @@ impl Wormhole {
     }
 
     /// There is no connection, or it is gone.
-    pub fn handle_lost(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_lost(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.is_over {
             return;
         }
@@ -99,7 +99,7 @@ impl Wormhole {
 
     /// The server has closed the connection because a frame was longer than it takes. A lasting
     /// wormhole tries it again: the server may be set otherwise, or be another one.
-    pub fn handle_too_large(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_too_large(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if !self.is_over && self.row.end.is_none() {
             if self.row.is_lasting {
                 return self.put_off(self.too_large(), now_ms, rng);
@@ -115,7 +115,7 @@ impl Wormhole {
     }
 
     /// Gives the connection up and opens another one.
-    pub(super) fn reconnect(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn reconnect(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         self.step.effects.push(WormholeEffect::Disconnect);
         self.handle_lost(now_ms, rng);
     }
@@ -135,7 +135,7 @@ impl Wormhole {
     }
 
     /// The first frame: from now on there is something to say.
-    pub(super) fn welcomed(&mut self, welcome: Welcome, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn welcomed(&mut self, welcome: Welcome, now_ms: u64, rng: &mut impl CryptoRng) {
         let is_unwelcome = welcome.error.is_some() || welcome.wants_permission;
         let Some(connection) = self.connection() else {
             return;
@@ -176,7 +176,7 @@ impl Wormhole {
     }
 
     /// Opens, pings or gives up a connection whose time it is.
-    pub(super) fn check_connection(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn check_connection(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         let has_nothing_to_leave = self.has_nothing_to_leave();
         match &mut self.state {
             ConnectionState::Down { .. } if has_nothing_to_leave => self.finish(),

@@ -4,7 +4,7 @@
 //! stops: it keeps its state and sends nothing until the user ends it or retries. To end, it sends
 //! the peer a final message, and leaves the mailbox once the peer has acknowledged that.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::wormhole::frame::{ClientFrame, Refusal};
 use sealpost_protocol::wormhole::{Lasting, Phase};
 
@@ -66,7 +66,7 @@ impl Wormhole {
     /// # Errors
     ///
     /// See [`SendError`].
-    pub fn greet(&mut self, name: &str, rng: &mut impl CryptoRngCore) -> Result<(), SendError> {
+    pub fn greet(&mut self, name: &str, rng: &mut impl CryptoRng) -> Result<(), SendError> {
         self.enqueue(&Lasting::hello(name), rng).map(drop)
     }
 
@@ -79,7 +79,7 @@ impl Wormhole {
     pub fn say_goodbye(
         &mut self,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<(), SendError> {
         if self.row.ending_since_ms.is_some() {
             return Ok(());
@@ -121,7 +121,7 @@ impl Wormhole {
         &mut self,
         trouble: WormholeTrouble,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         self.trouble = Some(trouble);
         self.delay_ms = doubled_ms(
@@ -162,7 +162,7 @@ impl Wormhole {
     }
 
     /// Tries a lasting wormhole again that has stopped.
-    pub fn try_again(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn try_again(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if !self.row.end.is_some_and(WormholeEnd::is_stop) {
             return;
         }
@@ -175,7 +175,7 @@ impl Wormhole {
 
     /// Whether messages of the peer are taken. The server keeps those that come while they
     /// aren't, and they are fetched again.
-    pub fn set_taking(&mut self, is_taking: bool, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn set_taking(&mut self, is_taking: bool, now_ms: u64, rng: &mut impl CryptoRng) {
         self.is_taking = is_taking;
         if !is_taking && !self.held.is_empty() {
             // What comes before it isn't taken either, so that no gap in front of it is real.
@@ -196,7 +196,7 @@ impl Wormhole {
 
     /// The clock jumped, or the server is somewhere else: whatever was measured is worth
     /// nothing, and a connection is opened anew.
-    pub fn handle_clock_jump(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_clock_jump(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.is_over {
             return;
         }

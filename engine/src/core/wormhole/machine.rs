@@ -3,7 +3,7 @@
 //! Invariants: a wormhole ends only once, and the reason is saved in the step that detects it. No
 //! response from the server makes it discard an outgoing message that hasn't been echoed.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;
 use sealpost_protocol::wormhole::frame::{Refusal, ServerFrame, WormholeMailbox};
 use sealpost_protocol::wormhole::{
@@ -67,7 +67,7 @@ impl Wormhole {
         start: Start,
         deadline_ms: Option<u64>,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Self {
         let row = WormholeRow {
             app,
@@ -132,7 +132,7 @@ impl Wormhole {
     }
 
     /// A frame came.
-    pub fn handle_frame(&mut self, text: &str, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_frame(&mut self, text: &str, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.is_over || self.connection().is_none() {
             return;
         }
@@ -147,7 +147,7 @@ impl Wormhole {
         self.look_when_many(now_ms);
     }
 
-    fn handle(&mut self, frame: ServerFrame, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    fn handle(&mut self, frame: ServerFrame, now_ms: u64, rng: &mut impl CryptoRng) {
         match frame {
             ServerFrame::Welcome(welcome) => self.welcomed(welcome, now_ms, rng),
             ServerFrame::Allocated(nameplate) => self.allocated(nameplate, rng),
@@ -174,7 +174,7 @@ impl Wormhole {
         }
     }
 
-    fn allocated(&mut self, nameplate: Nameplate, rng: &mut impl CryptoRngCore) {
+    fn allocated(&mut self, nameplate: Nameplate, rng: &mut impl CryptoRng) {
         if self.row.code.is_none() {
             let code = WormholeCode::generate(nameplate, rng);
             self.take_code(code.clone());
@@ -191,7 +191,7 @@ impl Wormhole {
 
     /// What a refusal means: for a wormhole by code its end, and for a lasting one mostly that
     /// it is tried again later.
-    fn refused(&mut self, refusal: Refusal, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    fn refused(&mut self, refusal: Refusal, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.row.end.is_some() {
             // Leaving was refused: the server doesn't have this side any more.
             return self.finish();
@@ -206,7 +206,7 @@ impl Wormhole {
     }
 
     /// Time has passed.
-    pub fn handle_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.is_over {
             return;
         }
@@ -235,7 +235,7 @@ impl Wormhole {
     }
 
     /// The network is back: a connection is opened at once.
-    pub fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if let ConnectionState::Down { at_ms } = &mut self.state {
             *at_ms = now_ms;
         }
@@ -250,7 +250,7 @@ impl Wormhole {
     pub fn send(
         &mut self,
         plaintext: &[u8],
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<u64, SendError> {
         if self.row.ending_since_ms.is_some() {
             return Err(SendError::Ended);
@@ -265,7 +265,7 @@ impl Wormhole {
     pub(super) fn enqueue(
         &mut self,
         plaintext: &[u8],
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<u64, SendError> {
         if self.row.end.is_none() && self.outbox.is_full(self.row.is_lasting) {
             return Err(SendError::Full);
@@ -276,7 +276,7 @@ impl Wormhole {
     pub(super) fn enqueue_unbounded(
         &mut self,
         plaintext: &[u8],
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<u64, SendError> {
         if self.row.end.is_some() || self.is_over {
             return Err(SendError::Ended);
@@ -298,7 +298,7 @@ impl Wormhole {
 
     /// Leaves the mailbox: with [`WormholeEnd::Done`] once the server has every own message,
     /// else at once.
-    pub fn close(&mut self, end: WormholeEnd, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn close(&mut self, end: WormholeEnd, now_ms: u64, rng: &mut impl CryptoRng) {
         self.end(end);
         self.handle_online(now_ms, rng);
     }

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::label;
 use sealpost_protocol::wormhole::frame::{ClientFrame, MailboxMessage};
 use sealpost_protocol::wormhole::{Lasting, Phase, Side, body};
@@ -98,7 +98,7 @@ impl Wormhole {
         &mut self,
         message: MailboxMessage,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         if message.side == self.row.side {
             if let Some(connection) = self.connection() {
@@ -131,7 +131,7 @@ impl Wormhole {
         }
     }
 
-    fn hold(&mut self, message: MailboxMessage, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    fn hold(&mut self, message: MailboxMessage, now_ms: u64, rng: &mut impl CryptoRng) {
         let is_lasting = self.row.is_lasting;
         let Some(connection) = self.connection() else {
             return;
@@ -196,7 +196,7 @@ impl Wormhole {
         }
     }
 
-    fn take_in_turn(&mut self, message: MailboxMessage, rng: &mut impl CryptoRngCore) {
+    fn take_in_turn(&mut self, message: MailboxMessage, rng: &mut impl CryptoRng) {
         let mut next = Some(message);
         while let Some(message) = next {
             self.take(&message, rng);
@@ -214,7 +214,7 @@ impl Wormhole {
         found
     }
 
-    fn take(&mut self, message: &MailboxMessage, rng: &mut impl CryptoRngCore) {
+    fn take(&mut self, message: &MailboxMessage, rng: &mut impl CryptoRng) {
         if self.turn_of(message) == Turn::Past {
             return self.owe(message);
         }
@@ -243,7 +243,7 @@ impl Wormhole {
     fn take_pake(
         &mut self,
         message: &MailboxMessage,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<(), WormholeEnd> {
         let theirs = message.body.as_deref().and_then(body::read_pake);
         let (Some(theirs), Some(code)) = (theirs, &self.row.code) else {
@@ -407,7 +407,7 @@ impl Wormhole {
         &mut self,
         number: Option<u64>,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         if !self.row.is_lasting && self.is_forgotten(number) {
             return self.end(WormholeEnd::TimedOut);

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::name::DeviceName;
 
+use crate::os::system_rng;
 use super::open::{OpenError, OpenOptions};
 use crate::core::discovery::finding::RelayPlaces;
 use crate::core::error::StorageFault;
@@ -201,7 +201,7 @@ impl Group {
         step: &Step,
         secrets: DeviceSecrets,
     ) -> Result<Applied, StorageFault> {
-        let fresh = self.keys.add_identity(&self.identity, secrets, &mut OsRng);
+        let fresh = self.keys.add_identity(&self.identity, secrets, &mut system_rng());
         let applied = match self.home.save(&self.keys) {
             Ok(()) => self.store.apply(&step.changes, Some(&fresh)),
             Err(error) => {
@@ -328,7 +328,7 @@ impl Opening {
         now_ms: u64,
     ) -> Result<Opened, OpenError> {
         let in_use = first_of(keys)?;
-        let fresh = keys.add_identity(&in_use, DeviceSecrets::generate(&mut OsRng), &mut OsRng);
+        let fresh = keys.add_identity(&in_use, DeviceSecrets::generate(&mut system_rng()), &mut system_rng());
         keys.forget_last_run();
         home.save(keys)?;
         Store::reset(self.floor, &self.path, keys.database_key(), &fresh, now_ms)?;
@@ -355,7 +355,7 @@ fn find_keys(home: &KeyLocation, path: &Path) -> Result<GroupKeys, OpenError> {
         Some(keys) => Ok(keys),
         None if exists => Err(OpenError::KeysMissing),
         None => {
-            let keys = GroupKeys::generate(&mut OsRng);
+            let keys = GroupKeys::generate(&mut system_rng());
             // Save the keys before the store is created, so that no store exists without its key.
             home.save(&keys)?;
             Ok(keys)
@@ -371,7 +371,7 @@ fn begin_run(
     keys: &mut GroupKeys,
     now_ms: u64,
 ) -> Option<(RunMarker, BTreeSet<RunMarker>)> {
-    let run = RunMarker::generate(&mut OsRng);
+    let run = RunMarker::generate(&mut system_rng());
     let begun = store.runs().and_then(|known| {
         store.add_run(&run)?;
         let is_behind = keys.last_run().is_some_and(|last| !known.contains(&last));

@@ -2,10 +2,10 @@
 
 use std::time::Instant;
 
-use rand_core::OsRng;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::oneshot;
 
+use crate::os::system_rng;
 use super::call::Input;
 use super::{Actor, End};
 use crate::core::group::step::PushOutcome;
@@ -48,10 +48,10 @@ impl Actor {
             }
             Report::BadFrame => device.handle_bad_frame(now_ms),
             Report::Pushed(push, outcome) => {
-                device.handle_push_outcome(push, outcome, now_ms, &mut OsRng);
+                device.handle_push_outcome(push, outcome, now_ms, &mut system_rng());
             }
             Report::Rejected(push, rejection) => {
-                device.handle_push_rejection(push, rejection, now_ms, &mut OsRng);
+                device.handle_push_rejection(push, rejection, now_ms, &mut system_rng());
             }
             Report::Skipped(push) => device.handle_push_skipped(push),
             Report::BatchSupport(has_batches) => device.handle_batch_support(relay, has_batches),

@@ -2,11 +2,11 @@
 
 use std::sync::{Arc, OnceLock};
 
-use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use tokio::sync::Notify;
 use tokio_util::task::AbortOnDropHandle;
 
+use crate::os::system_rng;
 use super::call::Input;
 use super::relay_tasks::Spawner;
 use crate::core::status::{ConnectFailure, Connection};
@@ -82,7 +82,7 @@ async fn run(
             Err(_) => ConnectFailure::SomethingElse,
         };
         timeout(
-            failures.delay(timing, failure.into(), &mut OsRng),
+            failures.delay(timing, failure.into(), &mut system_rng()),
             hurry.notified(),
         )
         .await;

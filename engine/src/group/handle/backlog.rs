@@ -57,9 +57,7 @@ fn read(store: &Store, to: &MemberId, backlog: &Backlog) -> Result<MemberBacklog
         in_outbox: store.waiting_for(to)?,
         ..MemberBacklog::default()
     };
-    if backlog.ends_on_own_relay {
-        found.on_own_relay = store.on_relay_since(to, backlog.heard_ms.unwrap_or(0))?;
-    } else if let Some(from) = backlog.unconfirmed.first() {
+    if let Some(from) = backlog.unconfirmed.first() {
         (found.on_own_relay, found.elsewhere) = (store.on_relay_from(to, from)?.into_iter())
             .filter(|position| backlog.unconfirmed.contains(*position))
             .partition(|position| backlog.here.contains(*position));

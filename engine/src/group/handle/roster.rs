@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::OsRng;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::{Capabilities, ControlMessage, DeviceInfo};
 use sealpost_protocol::key::MemberId;
 
+use crate::os::system_rng;
 use super::Engine;
 use crate::core::error::EngineError;
 use crate::core::group::members::roster::MemberChange;
@@ -69,7 +69,7 @@ impl Engine {
         if members.is_empty() || (last.info == info && is_known) {
             return Ok(());
         }
-        let body = ControlMessage::DeviceInfo(info).encode(&mut OsRng);
+        let body = ControlMessage::DeviceInfo(info).encode(&mut system_rng());
         self.send(body.clone()).await?;
         self.actor()
             .change_store(move |store| store.set_device_info(&me, &body, &members))

@@ -13,10 +13,10 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use rand_core::OsRng;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::message_id::MessageId;
 
+use crate::os::system_rng;
 use super::Engine;
 use crate::core::error::EngineError;
 use crate::core::group::device::Device;
@@ -42,7 +42,7 @@ impl Engine {
     ///
     /// As [`Self::send`].
     pub async fn write_text(&self, text: &str) -> Result<MessageId, EngineError> {
-        let body = AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut OsRng).encode();
+        let body = AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut system_rng()).encode();
         self.actor()
             .call(move |device, now_ms, _| device.handle_compose(body, None, now_ms))
             .await

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use rusqlite::params;
 use sealpost_protocol::key::MemberId;
-use sealpost_protocol::limit::{RELAY_LIFE_MS_MAX, TRANSFER_LIFE_MS_MAX};
+use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::manifest::SignedManifest;
 use sealpost_protocol::message_id::MessageId;
 
@@ -13,9 +13,6 @@ use super::history::member;
 use crate::core::error::StorageFault;
 use crate::core::group::step::Lookup as _;
 use crate::db::{Queries as _, integer};
-
-/// How many of the newest messages are searched for those of a member that confirms nothing.
-const SEARCHED_MESSAGES_MAX: i64 = 1_000;
 
 impl Store {
     pub(crate) fn position_of_id(&self, id: &MessageId) -> Result<Option<u64>, StorageFault> {
@@ -46,27 +43,11 @@ impl Store {
         member: &MemberId,
         position: u64,
     ) -> Result<Vec<u64>, StorageFault> {
-        self.on_relay(member, integer(position), 0)
-    }
-
-    /// Like [`Self::on_relay_from`], for the latest messages that a relay took since `since_ms`.
-    pub(crate) fn on_relay_since(
-        &self,
-        member: &MemberId,
-        since_ms: u64,
-    ) -> Result<Vec<u64>, StorageFault> {
-        let sql = "SELECT coalesce(max(position), 0) FROM delivery";
-        let last: i64 = self.connection.value(sql, [])?;
-        let since_ms = since_ms.max(self.time().saturating_sub(RELAY_LIFE_MS_MAX));
-        self.on_relay(member, last - SEARCHED_MESSAGES_MAX, since_ms)
-    }
-
-    fn on_relay(&self, to: &MemberId, from: i64, since_ms: u64) -> Result<Vec<u64>, StorageFault> {
         let sql = "SELECT position FROM delivery
-                   WHERE position >= ?2 AND member = ?1 AND state = 'onRelay' AND at_ms >= ?3
+                   WHERE position >= ?2 AND member = ?1 AND state = 'onRelay'
                        AND delivered_ms IS NULL
                    ORDER BY position";
-        let values = params![to.as_str(), from, integer(since_ms)];
+        let values = params![member.as_str(), integer(position)];
         self.connection.column(sql, values)
     }
 

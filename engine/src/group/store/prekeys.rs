@@ -139,11 +139,11 @@ impl Drop for StoredExchange {
 
 #[cfg(test)]
 mod tests {
-    use rand_core::OsRng;
     use sealpost_protocol::key::NoisePublic;
     use sealpost_protocol::wrapper::wrap;
     use sealpost_testkit::sqlcipher;
 
+    use crate::os::system_rng;
     use super::*;
     use crate::core::group::step::Change;
     use crate::group::store::tests::{Home, KEY};
@@ -154,7 +154,7 @@ mod tests {
             NoisePublic::from_bytes([9; 32]),
         );
         let secret = PrekeySecret::from_bytes(&[b'C'; 32]);
-        let wrapped = wrap(b"text", secret.public(), &relay, &member, &mut OsRng);
+        let wrapped = wrap(b"text", secret.public(), &relay, &member, &mut system_rng());
         let exchange = Exchange {
             previous: Some(PrekeySecret::from_bytes(&[b'P'; 32])),
             theirs: Some((5, secret.public().clone())),

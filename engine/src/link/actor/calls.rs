@@ -1,12 +1,12 @@
 //! The actor's side of the handle's methods.
 
-use rand_core::OsRng;
 use sealpost_protocol::limit::{LINK_BODY_BYTES_MAX, LINK_PAIRING_MS};
 use sealpost_protocol::link::code::PairingCode;
 use sealpost_protocol::link::key::{LinkId, LinkKey, Role};
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_protocol::name;
 
+use crate::os::system_rng;
 use super::entry::{Entry, Machine};
 use super::pairing::PairingEntry;
 use super::{Actor, LINKS_MAX};
@@ -35,7 +35,7 @@ impl Actor {
         let my_name = cleaned(&options.my_name)?;
         self.check_room()?;
         let now_ms = self.now_ms;
-        let (key, id) = (LinkKey::generate(&mut OsRng), LinkId::generate(&mut OsRng));
+        let (key, id) = (LinkKey::generate(&mut system_rng()), LinkId::generate(&mut system_rng()));
         let expires_at_ms = now_ms.saturating_add(LINK_PAIRING_MS);
         let code = PairingCode::new(
             &options.shown_url.to_text(),
@@ -44,7 +44,7 @@ impl Actor {
             &my_name,
         )?;
         let url = PairingUrl::new(code.to_url());
-        let machine = LinkPairing::show((key, id), &my_name, now_ms, &mut OsRng);
+        let machine = LinkPairing::show((key, id), &my_name, now_ms, &mut system_rng());
         let relay = match &options.place {
             LinkPlace::Here => None,
             LinkPlace::At(relay) => Some(relay.to_text()),
@@ -64,7 +64,7 @@ impl Actor {
         let my_name = cleaned(my_name)?;
         self.check_room()?;
         let me = (my_name.as_str(), std::env::consts::OS);
-        let machine = LinkPairing::join(&code, me, self.now_ms, &mut OsRng);
+        let machine = LinkPairing::join(&code, me, self.now_ms, &mut system_rng());
         self.begin_pairing(Role::B, Some(relay.to_text()), machine, None)
     }
 
@@ -75,7 +75,7 @@ impl Actor {
         machine: LinkPairing,
         url: Option<PairingUrl>,
     ) -> Result<LinkName> {
-        let name = LinkName::generate(&mut OsRng);
+        let name = LinkName::generate(&mut system_rng());
         let of = Of {
             position: None,
             name: name.clone(),
@@ -176,7 +176,7 @@ impl Actor {
     /// Ends a link, because the person wants it.
     pub(super) fn end_link(&mut self, name: &LinkName) -> Result<()> {
         let now_ms = self.now_ms;
-        self.entry(name)?.working()?.unpair(now_ms, &mut OsRng);
+        self.entry(name)?.working()?.unpair(now_ms, &mut system_rng());
         self.commit(name)
     }
 
@@ -217,7 +217,7 @@ impl Actor {
             LinkContent::State { key } => RowKind::State { collapse: key },
         };
         let link = self.entry(name)?.working()?;
-        let queued = link.queue((kind, body), id, now_ms, &mut OsRng);
+        let queued = link.queue((kind, body), id, now_ms, &mut system_rng());
         let id = queued.map_err(queue_error)?;
         self.commit(name)?;
         Ok(id)

@@ -1,8 +1,8 @@
 //! Commits a state machine's step, then runs its effects and publishes the new state.
 
-use rand_core::OsRng;
 use sealpost_protocol::link::payload::PayloadId;
 
+use crate::os::system_rng;
 use super::Actor;
 use super::call::View;
 use super::entry::{Entry, Machine, address};
@@ -42,7 +42,7 @@ impl Actor {
         let link = self.store.machine(&record, now_ms)?;
         let arrived = self.store.arrived_count(record.position)?;
         let machine = link.map_or(Machine::Ended(LinkEnd::ByPeer), |mut link| {
-            link.set_unhandled(arrived, now_ms, &mut OsRng);
+            link.set_unhandled(arrived, now_ms, &mut system_rng());
             Machine::Link(Box::new(link))
         });
         let name = record.name.clone();
@@ -68,8 +68,8 @@ impl Actor {
     fn start_link(&mut self, name: &LinkName) {
         let (now_ms, is_watching) = (self.now_ms, self.is_watching);
         self.feed_link(name, |link| {
-            link.set_visible(is_watching, now_ms, &mut OsRng);
-            link.start(now_ms, &mut OsRng);
+            link.set_visible(is_watching, now_ms, &mut system_rng());
+            link.start(now_ms, &mut system_rng());
         });
     }
 
@@ -138,7 +138,7 @@ impl Actor {
         };
         entry.arrived = arrived;
         if let Some(link) = entry.machine.link() {
-            link.set_unhandled(arrived, now_ms, &mut OsRng);
+            link.set_unhandled(arrived, now_ms, &mut system_rng());
         }
     }
 

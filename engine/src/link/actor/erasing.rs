@@ -1,7 +1,7 @@
 //! Tracks the mailboxes of ended links until their relays have erased them.
 
-use rand_core::OsRng;
 
+use crate::os::system_rng;
 use super::Actor;
 use super::traffic::Traffic;
 use crate::core::link::{Answer, ClockJump, EraseRow, Erasure, LinkChange, LinkEffect, RequestId};
@@ -48,7 +48,7 @@ impl Actor {
         let now_ms = self.now_ms;
         if let Some(erasing) = self.erasing.get_mut(place) {
             let erasure = &mut erasing.erasure;
-            erasure.handle_answer(id, answer, now_ms, &mut OsRng);
+            erasure.handle_answer(id, answer, now_ms, &mut system_rng());
         }
         self.commit_erasing(place);
         self.end_erasing();

@@ -4,9 +4,9 @@
 //! is stored, and the two coexist until the pairing ends. A failed pairing stays in the list until
 //! the user has seen the reason.
 
-use rand_core::OsRng;
 use sealpost_protocol::link::key::Role;
 
+use crate::os::system_rng;
 use super::Actor;
 use super::entry::{address, not_reached, place};
 use super::traffic::Traffic;
@@ -138,7 +138,7 @@ impl Actor {
 
     pub(super) fn watch_pairing(&mut self, name: &LinkName, event: WatchEvent) {
         self.feed_pairing(name, |pairing, now_ms| {
-            pairing.handle_watch(event, now_ms, &mut OsRng);
+            pairing.handle_watch(event, now_ms, &mut system_rng());
         });
     }
 

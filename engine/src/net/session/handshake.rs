@@ -1,6 +1,5 @@
 //! Opens an encrypted channel: sends the version prefix, runs Noise, and classifies failures.
 
-use rand_core::OsRng;
 use sealpost_protocol::channel::{
     self, Channel, ExpectReceiveReply, HandshakeError, Opener, PUSH_REPLY_BYTES,
     RECEIVE_REPLY_BYTES, RecordBuffer, Reply, ReplyError, Sealer, reply,
@@ -11,6 +10,7 @@ use sealpost_protocol::version::{Dialect, PREFIX_ACCEPTED, Prefix};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::timeout;
 
+use crate::os::system_rng;
 use super::SessionFault;
 use super::record::RecordReader;
 use crate::core::status::ConnectFailure;
@@ -93,7 +93,7 @@ pub(crate) async fn open_push(
     mut raw: RawConnection,
 ) -> Result<Open, HandshakeFault> {
     with_timeout(timing, async {
-        let (expect, hello) = channel::push_start(relay.prefix, &relay.key, &mut OsRng)?;
+        let (expect, hello) = channel::push_start(relay.prefix, &relay.key, &mut system_rng())?;
         let (message, rest) = raw
             .round_trip(relay.prefix, &hello, PUSH_REPLY_BYTES)
             .await?;
@@ -128,7 +128,7 @@ pub(crate) async fn greet(
     relay: Peer,
     mut raw: RawConnection,
 ) -> Result<Greeted, HandshakeFault> {
-    let (expect, hello) = channel::receive_start(relay.prefix, device, &relay.key, &mut OsRng)?;
+    let (expect, hello) = channel::receive_start(relay.prefix, device, &relay.key, &mut system_rng())?;
     let (message, rest) = raw
         .round_trip(relay.prefix, &hello, RECEIVE_REPLY_BYTES)
         .await?;
@@ -165,7 +165,7 @@ pub(crate) async fn probe(
     raw: RawConnection,
 ) -> Result<(), HandshakeFault> {
     with_timeout(timing, async {
-        let throwaway = NoiseSecret::generate(&mut OsRng);
+        let throwaway = NoiseSecret::generate(&mut system_rng());
         let greeted = greet(&throwaway, relay, raw).await?;
         greeted.expect.handle_reply(&greeted.message)?;
         Ok(())

@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use rand_core::OsRng;
 use sealpost_protocol::channel::{Opener, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::NoiseSecret;
@@ -13,6 +12,7 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{Notify, Semaphore, oneshot, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval_at, timeout};
 
+use crate::os::system_rng;
 use super::backoff::Failures;
 use super::dialect::DialectMemory;
 use super::drain::{Drain, Echo};
@@ -95,7 +95,7 @@ impl Receiver {
                 self.failures.reset();
             }
             last = Some(fault);
-            let delay = self.failures.delay(self.timing, fault, &mut OsRng);
+            let delay = self.failures.delay(self.timing, fault, &mut system_rng());
             let hurry = Arc::clone(&self.hurry);
             tokio::select! {
                 () = sleep(delay) => {}

@@ -7,13 +7,13 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use rand_core::OsRng;
 use sealpost_protocol::access::{DeliveryToken, InboxProof, MemberToken};
 use sealpost_protocol::extension::{Rejection, Request};
 use sealpost_protocol::frame::Refusal;
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, sleep_until};
 
+use crate::os::system_rng;
 use super::backoff::Failures;
 use super::extension::ExtensionSession;
 use super::{Report, Reporter, Route, SessionFault, batch};
@@ -150,7 +150,7 @@ impl Registrar {
         let delay = self.failures.delay(
             self.timing,
             ConnectFailure::SomethingElse.into(),
-            &mut OsRng,
+            &mut system_rng(),
         );
         self.register_at = Some(Instant::now() + delay);
     }

@@ -9,9 +9,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
-use rand_core::{OsRng, RngCore};
+use rand_core::{Rng};
 use sealpost_protocol::transfer::{FileAttributes, Listing};
 
+use crate::os::system_rng;
 use crate::transfer::file_name::{Naming, UniqueNames};
 use crate::transfer::folder::{self, FolderWriter, Modes};
 use crate::transfer::storage::check_room;
@@ -37,7 +38,7 @@ impl Partial {
         destination.create()?;
         remove_abandoned_saves(&destination.folder);
         check_room(&destination.folder, bytes)?;
-        let label = format!("{:016x}", OsRng.next_u64());
+        let label = format!("{:016x}", system_rng().next_u64());
         let lock = File::create_new(lock_path(&destination.folder, &label))?;
         // On a file system without locks, no save is ever taken for abandoned.
         drop(lock.lock());

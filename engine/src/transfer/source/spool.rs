@@ -5,10 +5,10 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 use std::sync::Mutex;
 
-use rand_core::OsRng;
 use sealpost_protocol::limit::{TAG_BYTES, TRANSFER_BYTES_MAX};
 use sealpost_protocol::transfer::PayloadKey;
 
+use crate::os::system_rng;
 use crate::os::durable_file::create_private_directory;
 use crate::os::mutex::lock;
 
@@ -104,7 +104,7 @@ impl Spool {
     fn write_tail(&mut self) -> io::Result<()> {
         let mut sealed = Vec::with_capacity(SEALED_BLOCK_BYTES);
         sealed.extend_from_slice(&self.tail);
-        let key = PayloadKey::seal(&mut sealed, &mut OsRng).map_err(io::Error::other)?;
+        let key = PayloadKey::seal(&mut sealed, &mut system_rng()).map_err(io::Error::other)?;
         self.with_block(self.keys.len(), |file| file.write_all(&sealed))?;
         self.keys.push(key);
         self.tail.clear();

@@ -1,9 +1,9 @@
 //! The actor's side of the handle's methods.
 
-use rand_core::OsRng;
 use sealpost_protocol::name;
 use sealpost_protocol::wormhole::Application;
 
+use crate::os::system_rng;
 use super::entry::{Entry, Machine};
 use super::{Actor, WORMHOLES_MAX};
 use crate::core::discovery::relay_url::RelayUrl;
@@ -36,8 +36,8 @@ impl Actor {
         let now_ms = self.now_ms();
         let deadline_ms = Some(now_ms.saturating_add(timing::CODE_LIFE_MS));
         let app = Application::Lasting;
-        let wormhole = Wormhole::new(app, start, deadline_ms, now_ms, &mut OsRng);
-        let name = WormholeName::generate(&mut OsRng);
+        let wormhole = Wormhole::new(app, start, deadline_ms, now_ms, &mut system_rng());
+        let name = WormholeName::generate(&mut system_rng());
         let entry = Entry {
             of: Of {
                 position: None,
@@ -73,7 +73,7 @@ impl Actor {
     /// Gives a machine something to send; what it is answered waits for the commit.
     pub(super) fn feed_send(&mut self, name: &WormholeName, body: &[u8]) -> Result<u64> {
         let entry = self.entry(name)?;
-        let number = entry.working()?.send(body, &mut OsRng)?;
+        let number = entry.working()?.send(body, &mut system_rng())?;
         entry.is_fed = true;
         Ok(number)
     }
@@ -126,7 +126,7 @@ impl Actor {
         if entry.lasting.is_none() {
             return self.forget(name);
         }
-        entry.working()?.say_goodbye(now_ms, &mut OsRng)?;
+        entry.working()?.say_goodbye(now_ms, &mut system_rng())?;
         self.commit_call(name)
     }
 
@@ -137,7 +137,7 @@ impl Actor {
         for machine in entry.machines_mut() {
             machine
                 .wormhole
-                .close(WormholeEnd::Cancelled, now_ms, &mut OsRng);
+                .close(WormholeEnd::Cancelled, now_ms, &mut system_rng());
         }
         if let Err(fault) = self.remove(name) {
             self.fall(name, fault);
@@ -159,7 +159,7 @@ impl Actor {
         let now_ms = self.now_ms();
         let entry = self.entry(name)?;
         let machine = entry.lasting.as_mut().ok_or(WormholesError::NotMade)?;
-        machine.wormhole.try_again(now_ms, &mut OsRng);
+        machine.wormhole.try_again(now_ms, &mut system_rng());
         self.commit_call(name)
     }
 
@@ -176,7 +176,7 @@ impl Actor {
         entry.of.relay = relay.to_text();
         entry.url = relay;
         for machine in entry.machines_mut() {
-            machine.wormhole.handle_clock_jump(now_ms, &mut OsRng);
+            machine.wormhole.handle_clock_jump(now_ms, &mut system_rng());
         }
         self.commit_call(name)
     }

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use rand_core::OsRng;
 use sealpost_protocol::name;
 use sealpost_protocol::wormhole::Application;
 
+use crate::os::system_rng;
 use super::Actor;
 use super::connection::{Connection, Reporter};
 use super::entry::{Entry, Machine};
@@ -284,7 +284,7 @@ fn decide(entry: &mut Entry, now_ms: u64) -> Decided {
             entry.lasting = make(&machine.wormhole, &entry.of.own_name, now_ms);
             machine
                 .wormhole
-                .close(WormholeEnd::Done, now_ms, &mut OsRng);
+                .close(WormholeEnd::Done, now_ms, &mut system_rng());
             let WormholeStep { changes, effects } = machine.wormhole.drain();
             decided.code.changes.extend(changes);
             decided.code.effects.extend(effects);
@@ -319,8 +319,8 @@ fn decide(entry: &mut Entry, now_ms: u64) -> Decided {
 /// The wormhole that a confirmed code leads to.
 fn make(code: &Wormhole, own_name: &str, now_ms: u64) -> Option<Machine> {
     let start = Start::Seed(code.seed()?);
-    let mut wormhole = Wormhole::new(Application::Lasting, start, None, now_ms, &mut OsRng);
-    let greeted = wormhole.greet(own_name, &mut OsRng);
+    let mut wormhole = Wormhole::new(Application::Lasting, start, None, now_ms, &mut system_rng());
+    let greeted = wormhole.greet(own_name, &mut system_rng());
     debug_assert!(greeted.is_ok(), "nothing waits in a new one");
     Some(Machine::new(wormhole, None))
 }

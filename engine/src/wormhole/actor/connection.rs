@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use rand_core::OsRng;
 use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;
 use sealpost_protocol::wormhole::frame::ClientFrame;
 use tokio::runtime::Handle;
@@ -12,6 +11,7 @@ use tokio::sync::Semaphore;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::timeout;
 
+use crate::os::system_rng;
 use super::Actor;
 use super::call::WormholeInput;
 use crate::actor::channel::{Input, Shared};
@@ -140,7 +140,7 @@ impl Actor {
     fn too_large(&mut self, run: u64) {
         self.feed(run, |machine, now_ms| {
             (machine.connection, machine.failure) = (None, None);
-            machine.wormhole.handle_too_large(now_ms, &mut OsRng);
+            machine.wormhole.handle_too_large(now_ms, &mut system_rng());
         });
     }
 }

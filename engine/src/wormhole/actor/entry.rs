@@ -1,7 +1,7 @@
 //! The actor's state for one lasting wormhole: its machines, connections and public view.
 
-use rand_core::OsRng;
 
+use crate::os::system_rng;
 use super::connection::Connection;
 use super::{ARRIVED_BYTES_MAX, ARRIVED_ROWS_MAX};
 use crate::core::discovery::relay_url::RelayUrl;
@@ -117,9 +117,9 @@ impl Entry {
             return;
         };
         if rows >= ARRIVED_ROWS_MAX || bytes >= ARRIVED_BYTES_MAX {
-            machine.wormhole.set_taking(false, now_ms, &mut OsRng);
+            machine.wormhole.set_taking(false, now_ms, &mut system_rng());
         } else if rows <= ARRIVED_ROWS_MAX / 2 && bytes <= ARRIVED_BYTES_MAX / 2 {
-            machine.wormhole.set_taking(true, now_ms, &mut OsRng);
+            machine.wormhole.set_taking(true, now_ms, &mut system_rng());
         }
     }
 

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::clock::SystemClock;
 use sealpost_engine::keys::MemoryStore;
 use sealpost_engine::profile::ProfileId;
@@ -38,7 +38,7 @@ impl Home {
     pub(crate) fn new() -> Self {
         Self {
             directory: tempfile::tempdir().unwrap(),
-            profile_id: ProfileId::generate(&mut OsRng),
+            profile_id: ProfileId::generate(&mut system_rng()),
             keys: Arc::new(MemoryStore::default()),
         }
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::clock::Clock;
 use sealpost_engine::core::link::pairing::PairingPhase;
 use sealpost_engine::core::link::timing::ACK_DELAY_MS;
@@ -55,7 +55,7 @@ impl Home {
     pub(crate) fn with_clock(clock: Arc<dyn Clock>) -> Self {
         Self {
             directory: tempfile::tempdir().unwrap(),
-            profile_id: ProfileId::generate(&mut OsRng),
+            profile_id: ProfileId::generate(&mut system_rng()),
             keys: Arc::new(MemoryStore::new()),
             clock,
         }

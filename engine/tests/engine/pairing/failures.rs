@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_engine::Engine;
 use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::error::EngineError;
@@ -35,7 +35,7 @@ async fn failure_at(address: RelayAddress) -> Option<ConnectFailure> {
 async fn each_wrong_address_has_its_own_reason() {
     let relay = TestRelay::start().await;
     let good = relay.address();
-    let other_key = NoiseSecret::generate(&mut OsRng).public();
+    let other_key = NoiseSecret::generate(&mut system_rng()).public();
     let at = |key, host: &str, receive| RelayAddress::new(key, host, receive, 9).unwrap();
     let wrong_key = at(other_key, "127.0.0.1", good.receive_port());
     assert_eq!(failure_at(wrong_key).await, Some(ConnectFailure::WrongKey));

@@ -14,7 +14,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
+use sealpost_engine::system_rng;
 use sealpost_engine::clock::{Clock as _, SteppedClock, SystemClock};
 use sealpost_engine::core::relay_list::AddedServers;
 use sealpost_engine::internal::SealedFiles;
@@ -75,7 +76,7 @@ impl Member {
 
     async fn try_send_path(&self, path: PathBuf) -> Result<u64, TransferError> {
         let mut id = [0; 16];
-        OsRng.fill_bytes(&mut id);
+        system_rng().fill_bytes(&mut id);
         self.try_send_as(id, path).await
     }
 
@@ -193,7 +194,7 @@ async fn third(admitter: &Member, other: &Member, relay: &TestRelay) -> Member {
 
 fn content(chunks: usize) -> Vec<u8> {
     let mut bytes = vec![0; chunks * CHUNK_BYTES];
-    OsRng.fill_bytes(&mut bytes);
+    system_rng().fill_bytes(&mut bytes);
     bytes
 }
 
@@ -407,7 +408,7 @@ async fn a_save_fails_if_the_listing_does_not_match_the_offer() {
         };
         Listing::new(vec![entry]).unwrap()
     };
-    let seed = TransferSeed::generate(&mut OsRng);
+    let seed = TransferSeed::generate(&mut system_rng());
     let sealer = ChunkSealer::new(&seed, listing("photo.exe").encode(), 0).unwrap();
     let offer = FileOffer::new(sealer.access().clone(), &listing("photo.jpg"), 0);
     let files = SealedFiles {
@@ -423,7 +424,7 @@ async fn a_save_fails_if_the_listing_does_not_match_the_offer() {
         .unwrap();
     let mut chunk = Vec::new();
     sealer
-        .seal(0, &mut chunk, &mut OsRng, |_, _| Ok::<(), ChunkError>(()))
+        .seal(0, &mut chunk, &mut system_rng(), |_, _| Ok::<(), ChunkError>(()))
         .unwrap();
     assert_eq!(a.transfers.put_chunk(sent.position, 0, chunk).await, Ok(1));
     let position = b.arrival(1).await;

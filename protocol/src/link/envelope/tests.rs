@@ -1,6 +1,6 @@
 use proptest::prelude::*;
-use rand_core::OsRng;
 
+use crate::vectors::system_rng;
 use super::*;
 use crate::link::vectors;
 use crate::vectors::Given;
@@ -8,7 +8,7 @@ use crate::vectors::Given;
 const AT: u64 = 7;
 
 fn sealed(payload: &[u8]) -> Vec<u8> {
-    seal(&vectors::keys(), Direction::AToB, AT, payload, &mut OsRng).unwrap()
+    seal(&vectors::keys(), Direction::AToB, AT, payload, &mut system_rng()).unwrap()
 }
 
 fn opened(bytes: &[u8]) -> Result<OpenedLinkEnvelope, OpenError> {
@@ -152,7 +152,7 @@ fn the_longest_payload_fits_and_one_byte_more_does_not() {
         Direction::AToB,
         AT,
         &[7; 65_280],
-        &mut OsRng,
+        &mut system_rng(),
     );
     assert_eq!(too_long, Err(SealError::TooLong { bytes: 65_280 }));
 }
@@ -197,7 +197,7 @@ fn wrong_padding_is_malformed() {
 #[test]
 fn sequences_out_of_range_are_neither_sealed_nor_opened() {
     for sequence in [0, LINK_SEQUENCE_MAX + 1, u64::MAX] {
-        let answer = seal(&vectors::keys(), Direction::AToB, sequence, b"", &mut OsRng);
+        let answer = seal(&vectors::keys(), Direction::AToB, sequence, b"", &mut system_rng());
         assert_eq!(answer, Err(SealError::Sequence));
         let mut bytes = sealed(b"");
         bytes[2..HEADER_BYTES].copy_from_slice(&sequence.to_be_bytes());
@@ -205,7 +205,7 @@ fn sequences_out_of_range_are_neither_sealed_nor_opened() {
         assert_eq!(answer, Err(OpenError::Malformed));
     }
     let keys = vectors::keys();
-    let last = seal(&keys, Direction::AToB, LINK_SEQUENCE_MAX, b"", &mut OsRng).unwrap();
+    let last = seal(&keys, Direction::AToB, LINK_SEQUENCE_MAX, b"", &mut system_rng()).unwrap();
     let opened = open(&keys, Direction::AToB, LINK_SEQUENCE_MAX, Some(7), &last).unwrap();
     assert_eq!(opened.sequence, LINK_SEQUENCE_MAX);
 }
@@ -240,7 +240,7 @@ proptest! {
     ) {
         let keys = vectors::keys();
         for direction in Direction::ALL {
-            let bytes = seal(&keys, direction, sequence, &payload, &mut OsRng).unwrap();
+            let bytes = seal(&keys, direction, sequence, &payload, &mut system_rng()).unwrap();
             let opened = open(&keys, direction, sequence, None, &bytes).unwrap();
             prop_assert_eq!(&opened.payload, &payload);
         }
@@ -270,7 +270,7 @@ fn the_vector_of_a_later_epoch_is_met() {
 #[test]
 fn keys_open_their_own_epoch_and_later_ones_only() {
     for written in 0..4 {
-        let bytes = seal(&keys_in(written), Direction::AToB, AT, b"", &mut OsRng).unwrap();
+        let bytes = seal(&keys_in(written), Direction::AToB, AT, b"", &mut system_rng()).unwrap();
         for read in 0..4 {
             let opened = open_forward(&keys_in(read), Direction::AToB, AT, None, &bytes);
             assert_eq!(opened.err(), (written < read).then_some(OpenError::Forged));
@@ -280,7 +280,7 @@ fn keys_open_their_own_epoch_and_later_ones_only() {
 
 #[test]
 fn a_changed_epoch_is_refused() {
-    let mut bytes = seal(&keys_in(2), Direction::AToB, AT, b"", &mut OsRng).unwrap();
+    let mut bytes = seal(&keys_in(2), Direction::AToB, AT, b"", &mut system_rng()).unwrap();
     for (named, error) in [
         (0, OpenError::Malformed),
         (3, OpenError::Forged),

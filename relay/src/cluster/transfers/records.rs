@@ -4,7 +4,6 @@
 
 use std::collections::BTreeMap;
 
-use rusqlite::params;
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::TransferId;
@@ -17,7 +16,7 @@ use crate::files::UploadRequest;
 use crate::files::ledger::TOMBSTONES_MAX;
 use crate::files::record::Record;
 use crate::store::database_error::DatabaseError;
-use crate::store::sql::{Result, Row, Sql as _, SqlError};
+use crate::store::sql::{Result, Row, Sql as _, SqlError, values};
 
 /// A chunk index above all real ones, which makes a lookup return the transfer's latest upload.
 pub(super) const LATEST: u32 = u32::MAX;
@@ -170,7 +169,7 @@ impl Records<'_> {
             self.discard_uploads(id)?;
             let surplus = "DELETE FROM transfers WHERE id = ANY (ARRAY(
                 SELECT id FROM transfers WHERE charge = 0 ORDER BY due_ms DESC OFFSET ?1))";
-            self.transaction.run(surplus, params![TOMBSTONES_MAX])?;
+            self.transaction.run(surplus, values![TOMBSTONES_MAX])?;
         }
         Ok(!record.is_live())
     }
@@ -178,7 +177,7 @@ impl Records<'_> {
     pub(super) fn due(&self) -> Result<Vec<TransferId>> {
         let query = "SELECT id FROM transfers WHERE due_ms <= ?1";
         let id = |row: Row<'_>| row.get(0).map(TransferId::from_bytes);
-        self.transaction.sql().all(query, params![self.now_ms], id)
+        self.transaction.sql().all(query, values![self.now_ms], id)
     }
 
     /// Removes a transfer if it has expired, and returns whether a live transfer was removed.
@@ -197,7 +196,7 @@ impl Records<'_> {
         let query = "SELECT due_ms, upload, first FROM garbage WHERE due_ms <= ?1 LIMIT 1";
         self.transaction
             .sql()
-            .optional(query, params![self.now_ms], |row| {
+            .optional(query, values![self.now_ms], |row| {
                 let (due_ms, upload, index) = (row.get(0)?, row.get(1)?, row.get(2)?);
                 let from = ChunkKey { upload, index };
                 Ok(Garbage { due_ms, from })
@@ -207,7 +206,7 @@ impl Records<'_> {
     pub(super) fn forget_garbage(&self, Garbage { due_ms, from }: Garbage) -> Result<()> {
         let statement = "DELETE FROM garbage WHERE due_ms = ?1 AND upload = ?2 AND first = ?3";
         self.transaction
-            .run(statement, params![due_ms, from.upload, from.index])
+            .run(statement, values![due_ms, from.upload, from.index])
             .map(drop)
     }
 
@@ -216,7 +215,7 @@ impl Records<'_> {
             DO UPDATE SET record = ?2, account = ?3, charge = ?4, due_ms = ?5";
         let account = record.account.as_ref().map(TokenHash::as_bytes);
         let (charge, due_ms) = (record.charge(), record.due_ms());
-        let values = params![id.as_bytes(), record.encode(), account, charge, due_ms];
+        let values = values![id.as_bytes(), record.encode(), account, charge, due_ms];
         self.transaction.publish(Topic::transfer(&id));
         self.transaction.run(statement, values).map(drop)
     }
@@ -230,14 +229,14 @@ impl Records<'_> {
         let statement = "INSERT INTO uploads VALUES (?1, ?2, ?3)
             ON CONFLICT (transfer, first) DO UPDATE SET upload = ?3";
         self.transaction
-            .run(statement, params![id.as_bytes(), first, upload])
+            .run(statement, values![id.as_bytes(), first, upload])
             .map(drop)
     }
 
     /// Reads a record without locking it.
     pub(in crate::cluster) fn read(&self, id: TransferId) -> Result<Option<Record>> {
         let sql = self.transaction.sql();
-        let found = sql.optional(LOOK_UP, params![id.as_bytes(), LATEST], Found::of)?;
+        let found = sql.optional(LOOK_UP, values![id.as_bytes(), LATEST], Found::of)?;
         Ok(found.map(|found| found.record))
     }
 
@@ -246,7 +245,7 @@ impl Records<'_> {
         self.transaction.lock_id("transfer", id.as_bytes())?;
         self.transaction
             .sql()
-            .optional(LOOK_UP, params![id.as_bytes(), LATEST], Found::of)
+            .optional(LOOK_UP, values![id.as_bytes(), LATEST], Found::of)
     }
 
     /// Returns the `usage` function for [`UploadRequest::admit`], over all live transfers but `id`.
@@ -256,7 +255,7 @@ impl Records<'_> {
         let usage: BTreeMap<_, _> =
             self.transaction
                 .sql()
-                .all(query, params![id.as_bytes()], |row| {
+                .all(query, values![id.as_bytes()], |row| {
                     let account = row.get::<Option<[u8; 32]>>(0)?.map(TokenHash::from_bytes);
                     Ok((account, (row.get::<usize>(1)?, row.get::<u64>(2)?)))
                 })?;
@@ -273,7 +272,7 @@ impl Records<'_> {
         self.transaction.publish(Topic::transfer(&id));
         let statement = "DELETE FROM transfers WHERE id = ?1";
         self.transaction
-            .run(statement, params![id.as_bytes()])
+            .run(statement, values![id.as_bytes()])
             .map(drop)
     }
 
@@ -281,7 +280,7 @@ impl Records<'_> {
         let statement = "DELETE FROM uploads WHERE transfer = ?1 RETURNING upload";
         let sql = self.transaction.sql();
         let uploads: Vec<i64> =
-            sql.all(statement, params![id.as_bytes()], |row| row.get::<i64>(0))?;
+            sql.all(statement, values![id.as_bytes()], |row| row.get::<i64>(0))?;
         uploads
             .into_iter()
             .try_for_each(|upload| self.discard(upload, 0))
@@ -292,7 +291,7 @@ impl Records<'_> {
             "INSERT INTO garbage VALUES (0, ?1, ?2), (?3, ?1, ?2) ON CONFLICT DO NOTHING";
         let later = self.now_ms + LATE_WRITES_MS;
         self.transaction
-            .run(statement, params![upload, first, later])
+            .run(statement, values![upload, first, later])
             .map(drop)
     }
 }

@@ -7,7 +7,6 @@ use std::convert::Infallible;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
-use rand_core::OsRng;
 use sealpost_protocol::channel::{Channel, ExpectPushHello, Opener, PUSH_HELLO_BYTES, Sealer};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::frame::{Frame, Refusal};
@@ -15,6 +14,7 @@ use sealpost_protocol::limit::MALFORMED_FRAMES_MAX;
 use sealpost_protocol::version::Prefix;
 use tokio::sync::mpsc;
 
+use crate::os::system_rng;
 use super::ending::Ending;
 use super::greeting::read_prefix;
 use super::record_reader::RecordReader;
@@ -75,7 +75,7 @@ async fn run_handshake<'a>(
 ) -> Result<(Prefix, Channel, RecordReader<'a>), Ending> {
     let (prefix, mut reader) = read_prefix(stream, &Prefix::ALL).await?;
     let hello = reader.next_exact(PUSH_HELLO_BYTES).await?;
-    let expect = ExpectPushHello::with_prefix(prefix, &endpoint.key, &mut OsRng)?;
+    let expect = ExpectPushHello::with_prefix(prefix, &endpoint.key, &mut system_rng())?;
     let (channel, reply) = expect.handle_hello(&hello)?;
     wire::write(stream, &reply).await?;
     endpoint.metrics.push_port.sessions.inc();

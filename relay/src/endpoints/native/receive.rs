@@ -14,7 +14,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Duration;
 
-use rand_core::OsRng;
 use sealpost_protocol::channel::{
     Channel, ExpectReceiveHello, Opener, RECEIVE_FINISH_BYTES, RECEIVE_HELLO_BYTES, Sealer,
 };
@@ -24,6 +23,7 @@ use sealpost_protocol::limit::MALFORMED_FRAMES_MAX;
 use sealpost_protocol::version::{Dialect, Prefix};
 use tokio::sync::Notify;
 
+use crate::os::system_rng;
 use super::ending::Ending;
 use super::greeting::read_prefix;
 use super::record_reader::RecordReader;
@@ -79,7 +79,7 @@ async fn run_handshake<'a>(
 ) -> Result<(Channel, NoisePublic, RecordReader<'a>), Ending> {
     let (prefix, mut reader) = read_prefix(stream, &PREFIXES).await?;
     let hello = reader.next_exact(RECEIVE_HELLO_BYTES).await?;
-    let expect = ExpectReceiveHello::with_prefix(prefix, &endpoint.key, &mut OsRng)?;
+    let expect = ExpectReceiveHello::with_prefix(prefix, &endpoint.key, &mut system_rng())?;
     let (state, reply) = expect.handle_hello(&hello)?;
     wire::write(stream, &reply).await?;
     let finish = reader.next_exact(RECEIVE_FINISH_BYTES).await?;

@@ -10,9 +10,10 @@ use axum::body::Body;
 use axum::http::header::UPGRADE;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, Response, StatusCode};
-use rand_core::{OsRng, RngCore as _};
+use rand_core::{Rng as _};
 use sealpost_protocol::limit::FRONT_END_PATH;
 
+use crate::os::system_rng;
 use super::host;
 use crate::config::Authority;
 use crate::endpoints::link;
@@ -28,7 +29,7 @@ pub(crate) struct FrontEnd {
 impl FrontEnd {
     pub(super) fn new() -> Self {
         Self {
-            id: OsRng.next_u64(),
+            id: system_rng().next_u64(),
             name: Mutex::default(),
         }
     }

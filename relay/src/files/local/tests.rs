@@ -4,11 +4,11 @@ use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use futures_util::FutureExt as _;
-use rand_core::OsRng;
 use sealpost_protocol::limit::CHUNK_BYTES;
 use sealpost_protocol::transfer::{Layout, PayloadKey};
 use sealpost_testkit::wait::blocking_until;
 
+use crate::os::system_rng;
 use super::*;
 use crate::config::FilesConfig;
 use crate::files::record::Record;
@@ -98,7 +98,7 @@ async fn begin(files: &Arc<LocalTransfers>, number: u8) -> Result<Box<dyn Upload
 
 async fn write(files: &LocalTransfers, upload: &dyn Upload, index: u32) -> Result<(), Rejection> {
     let mut chunk = files.files.buffer(CHUNK_BYTES).await?;
-    let key = PayloadKey::seal(&mut chunk, &mut OsRng).unwrap();
+    let key = PayloadKey::seal(&mut chunk, &mut system_rng()).unwrap();
     upload.write(index, key, chunk).await
 }
 

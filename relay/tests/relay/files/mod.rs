@@ -7,7 +7,7 @@ mod sessions;
 use std::io;
 use std::path::PathBuf;
 
-use rand_core::OsRng;
+use sealpost_testkit::system_rng;
 use sealpost_protocol::extension::{Rejection, Request, Response};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{CHUNK_BYTES, TAG_BYTES};
@@ -96,7 +96,7 @@ impl Extension {
     /// Sends `PutChunk`, and returns the payload that has to follow.
     async fn announce(&mut self, sample: Sample, index: u32) -> io::Result<Vec<u8>> {
         let mut payload = sample.chunk(index);
-        let key = PayloadKey::seal(&mut payload, &mut OsRng).unwrap();
+        let key = PayloadKey::seal(&mut payload, &mut system_rng()).unwrap();
         let request = Request::PutChunk { index, key };
         self.raw.send(&request.encode()).await?;
         Ok(payload)

@@ -45,7 +45,7 @@ async fn tokens_and_devices_take_effect_in_a_running_relay() {
     );
     let token = succeed(run(folder, "token new home --devices 1 --bytes 2MiB"));
     assert_eq!(token, AccessToken::parse(&token).unwrap().to_text() + "\n");
-    let keys = DeviceSecrets::generate(&mut rand_core::OsRng).keys();
+    let keys = DeviceSecrets::generate(&mut sealpost_testkit::system_rng()).keys();
     assert_eq!(push(folder, &relay, keys.noise).await, UNAVAILABLE);
     let invitation = PairingToken::new(keys, PairingSecret::from_bytes([1; 32])).to_text();
     succeed(run(folder, &format!("device add home {invitation}")));

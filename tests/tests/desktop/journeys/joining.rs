@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use anyhow::Context as _;
-use rand_core::OsRng;
+use sealpost_engine::system_rng;
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::token::{PairingSecret, PairingToken};
 use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
@@ -13,8 +13,8 @@ use super::computer::{Computer, LOOPBACK};
 
 /// A well-formed invitation to a relay that doesn't run.
 pub(super) fn unanswered_link() -> String {
-    let keys = DeviceSecrets::generate(&mut OsRng).keys();
-    let token = PairingToken::new(keys, PairingSecret::generate(&mut OsRng));
+    let keys = DeviceSecrets::generate(&mut system_rng()).keys();
+    let token = PairingToken::new(keys, PairingSecret::generate(&mut system_rng()));
     format!(
         "trueseal://{}@127.0.0.1:9?push=9#{}",
         "38".repeat(32),

@@ -4,7 +4,7 @@
 
 use anyhow::{Context as _, ensure};
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_testkit::tier::{by_tier, number_from};
 use serde_json::json;
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::control_message::{Capabilities, ControlMessage, MemberAnnouncement};
 use sealpost_protocol::envelope::OpenedEnvelope;
-use sealpost_protocol::key::{MemberId, SigningPublic};
+use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
 use sealpost_protocol::manifest::Member;
 use sealpost_protocol::name::DeviceName;
 use sha2::{Digest as _, Sha256};
@@ -24,8 +24,8 @@ impl Device {
     #[must_use]
     pub fn capabilities(&self) -> BTreeMap<MemberId, Capabilities> {
         let announced = |Member { keys, .. }: &Member| {
-            let (_, stated) = self.cx.members.pin(&keys.signing)?.announcement.as_ref()?;
-            Some((keys.signing.member_id(), stated.capabilities))
+            let stated = self.cx.members.capabilities(&keys.signing)?;
+            Some((keys.signing.member_id(), stated))
         };
         self.cx.members.all().filter_map(announced).collect()
     }
@@ -33,7 +33,16 @@ impl Device {
     /// Returns for each other member whether the messages to and from it have forward secrecy.
     #[must_use]
     pub fn protection(&self, now_ms: u64) -> BTreeMap<MemberId, Protection> {
-        self.exchanges.protection(&self.cx, now_ms)
+        let mut protection = self.exchanges.protection(&self.cx, now_ms);
+        let outdated = self.outdated_members(now_ms);
+        protection.extend(outdated.map(|keys| (keys.signing.member_id(), Protection::TooOld)));
+        protection
+    }
+
+    /// Returns the members that need an update before they get texts, files and actions.
+    pub(super) fn outdated_members(&self, now_ms: u64) -> impl Iterator<Item = DeviceKeys> {
+        let members = self.cx.members.others().map(|member| member.keys);
+        members.filter(move |of| self.relays.needs_update(&self.cx, &of.signing, now_ms))
     }
 
     /// Returns the keys that open wrappers. Whoever keeps them must fetch them after each commit,
@@ -105,17 +114,14 @@ impl Device {
         let is_first = !cx.members.has_announced(&from);
         let offer = stated.prekey.take();
         let status = std::mem::take(&mut stated.prekey_status);
-        let was_old = !self.relays.serves_everywhere(cx, &from, now_ms);
-        if is_first || was_old {
-            self.relays.repeat_statement(cx, from, now_ms);
-        }
+        let was_current = cx.members.is_current(&from);
         if self.update_pins(now_ms, |update| update.receive(from, sequence, stated)) {
             self.cx.emit_members();
         }
         let cx = &mut self.cx;
-        // An upgraded member's queue stays on one relay until a copy is confirmed there. Repeating
-        // the announcement provides that copy while the relay still works.
-        if was_old && self.relays.serves_everywhere(cx, &from, now_ms) {
+        // The member may have ignored what it got before it joined or was updated.
+        if is_first || (!was_current && cx.members.is_current(&from)) {
+            self.relays.repeat_statement(cx, from, now_ms);
             cx.members.announce_again(&from);
         }
         // A prekey counts even if the announcement seems outdated, as it may after a restore.
@@ -129,7 +135,7 @@ impl Device {
     }
 
     /// Queues this device's announcement for the members that don't have it.
-    pub(super) fn announce(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn announce(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if !self.cx.is_member() || !self.cx.members.take_scheduled_announcement() {
             return;
         }

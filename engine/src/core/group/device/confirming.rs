@@ -2,7 +2,7 @@
 //!
 //! The rules are in `docs/wire/several-relays.md`.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::copy_control;
 use sealpost_protocol::copy_control::CopyControl;
@@ -88,7 +88,7 @@ impl Device {
         &mut self,
         holds: &Holds,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         for (member, answers) in std::mem::take(&mut self.owed_answers) {
             let to = self.cx.members.get(&member).map(|member| member.keys);
@@ -124,7 +124,7 @@ impl Device {
         &mut self,
         holds: &Holds,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         let released = holds.released().iter().map(|to| to.noise).collect();
         for query in self.cx.outbox.take_queries(&released, now_ms) {
@@ -148,7 +148,7 @@ impl Device {
         &mut self,
         now_ms: u64,
         relays: &[NoisePublic],
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> usize {
         let holds = self.holds();
         for relay in relays {
@@ -177,7 +177,7 @@ impl Device {
         &mut self,
         outgoing: Outgoing,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         let (to, message) = (outgoing.to, ControlMessage::Copies(outgoing.message));
         let mut body = outgoing.fields.add_to(message.encode(rng));

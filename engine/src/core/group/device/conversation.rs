@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::{
     Action, Attributes, MessageRef, ReceiptMessage, is_emoji, with_text,
@@ -351,12 +351,7 @@ impl Device {
                     self.peers.resend_lost(cx, from, counter, message, now_ms);
                 }
             }
-            ReceiptMessage::Request(request) => {
-                if !self.relays.serves_everywhere(cx, member, now_ms) {
-                    self.exchanges.handle_receipt_request(cx, member);
-                }
-                self.peers.handle_request(member, request, now_ms);
-            }
+            ReceiptMessage::Request(request) => self.peers.handle_request(member, request, now_ms),
             _ => {}
         }
         Ok(())
@@ -367,7 +362,7 @@ impl Device {
         &mut self,
         holds: &Holds,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         let (receipts, cx) = (self.options().receipts, &mut self.cx);
         for to in holds.reachable() {

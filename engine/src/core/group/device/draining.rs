@@ -1,6 +1,6 @@
 //! The order in which the parts act in a drain, and their timers.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 
 use super::Device;
 use crate::core::group::event::Event;
@@ -27,12 +27,12 @@ impl Device {
     pub fn drain(
         &mut self,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
         lookup: &impl Lookup,
     ) -> Step {
         self.receive(now_ms, rng, lookup);
         self.queue(now_ms, rng, lookup);
-        self.route(now_ms, rng);
+        self.route(now_ms, rng, lookup);
         self.push(now_ms, rng, lookup);
         self.save(now_ms, lookup);
         std::mem::take(&mut self.cx.step)
@@ -64,7 +64,7 @@ impl Device {
         step.holds_only_sends().then(|| std::mem::take(step))
     }
 
-    fn receive(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore, lookup: &impl Lookup) {
+    fn receive(&mut self, now_ms: u64, rng: &mut impl CryptoRng, lookup: &impl Lookup) {
         self.sessions.check_absence(&mut self.cx, now_ms);
         // A sweep may have expired copies, and a blob may show that their recipient is back.
         self.note_undelivered(now_ms, lookup);
@@ -73,7 +73,7 @@ impl Device {
         self.fire_membership_timer(now_ms, rng);
     }
 
-    fn queue(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore, lookup: &impl Lookup) {
+    fn queue(&mut self, now_ms: u64, rng: &mut impl CryptoRng, lookup: &impl Lookup) {
         // An announcement carries a prekey, and is the first message that a member gets.
         self.exchanges.follow_members(&mut self.cx, now_ms, rng);
         self.announce(now_ms, rng);
@@ -81,7 +81,12 @@ impl Device {
         self.relays.share(&mut self.cx, now_ms);
     }
 
-    fn route(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    fn route(&mut self, now_ms: u64, rng: &mut impl CryptoRng, lookup: &impl Lookup) {
+        // A device that never receives would never learn of an announcement.
+        let receives = self.sessions.reads_before_sending(&self.cx);
+        let outdated = self.outdated_members(now_ms).filter(|_| receives);
+        let outdated = outdated.map(|keys| keys.noise).collect();
+        self.cx.outbox.park(&outdated, lookup);
         let is_closing = self.sessions.is_closing();
         self.relays.route_copies(&mut self.cx, is_closing, now_ms);
         // Routing has put a removal's statement out of reach of an ending group's withdrawal.
@@ -93,7 +98,7 @@ impl Device {
         self.sessions.advance(&mut self.cx, &self.relays, now_ms);
     }
 
-    fn push(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore, lookup: &impl Lookup) {
+    fn push(&mut self, now_ms: u64, rng: &mut impl CryptoRng, lookup: &impl Lookup) {
         // Nothing in this stage changes the members, their reports or the connection.
         let holds = self.holds();
         // Repairs and resends are queued first, so that they leave in this step.
@@ -144,7 +149,7 @@ impl Device {
         &mut self,
         holds: &Holds,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
         lookup: &impl Lookup,
     ) {
         // The marked copies of an ending group aren't held, so the others must be gone first.
@@ -181,7 +186,7 @@ impl Device {
 /// Timers.
 impl Device {
     /// Fires the timers that are due. Call it at [`Device::next_wakeup`]; extra calls are harmless.
-    pub fn handle_wakeup(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub fn handle_wakeup(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         let cx = &mut self.cx;
         if cx.inbox.has_handler()
             && let Some(handled) = cx.inbox.handle_wakeup(now_ms, &mut cx.step)

@@ -8,7 +8,7 @@
 //!
 //! See `docs/wire/membership.md` for leaving and removal, and `docs/wire/delivery.md` for Revoke.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 
 use super::Device;
@@ -78,7 +78,7 @@ impl Device {
     }
 
     /// Wipes an ending group once the relays have its copies or the user has chosen not to wait.
-    pub(super) fn finish_ending(&mut self, rng: &mut impl CryptoRngCore) {
+    pub(super) fn finish_ending(&mut self, rng: &mut impl CryptoRng) {
         let Phase::Ending(ending) = self.cx.phase() else {
             return;
         };
@@ -119,7 +119,7 @@ impl Device {
         cx.save(Change::GroupWiped);
     }
 
-    pub(super) fn replace_identity(&mut self, rng: &mut impl CryptoRngCore) {
+    pub(super) fn replace_identity(&mut self, rng: &mut impl CryptoRng) {
         // Drop pending refusals: a joiner accepts them only from the old keys in its invitation.
         self.invitations.take_refusals();
         self.cx.identity.replace(rng, &mut self.cx.step);

@@ -26,6 +26,9 @@ impl Device {
                     MemberIssue::ReportedRemoved { reporter },
                 ));
             }
+            if self.cx.outbox.is_outdated(&member) {
+                return Some((member.member_id(), MemberIssue::NeedsUpdate));
+            }
             let (issue, is_dismissed) = contact.issue(self.peers.clock_difference(&member))?;
             (!is_dismissed).then(|| (member.member_id(), issue))
         });
@@ -61,7 +64,8 @@ impl Device {
     /// pauses while its silence is dismissed.
     pub(crate) fn reports_expiries_of(&self, member: &MemberId) -> bool {
         self.contacts().any(|(key, contact)| {
-            key.member_id() == *member && !matches!(contact.issue(None), Some((_, true)))
+            let is_dismissed = matches!(contact.issue(None), Some((_, true)));
+            key.member_id() == *member && (!is_dismissed || self.cx.outbox.is_outdated(&key))
         })
     }
 

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::{self, ManifestHash, SignedManifest};
 
@@ -101,7 +101,7 @@ impl Device {
     }
 
     /// Runs the membership timer if it is due, or if the inbox has become or ceased to be drained.
-    pub(super) fn fire_membership_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn fire_membership_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         let cx = &mut self.cx;
         let is_drained = self.sessions.is_online(cx) && cx.inbox.waiting() == 0;
         let is_member = cx.is_member();

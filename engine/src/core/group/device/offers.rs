@@ -117,16 +117,13 @@ impl Device {
 
 /// Notices about offered files. The store records them, and [`crate::transfer`] acts on them.
 impl Device {
-    /// Returns the other members that may understand file notices, and for an addressed `offer` only
-    /// those that have it. Those that have announced nothing come last: they may never answer.
+    /// Returns the other members, and for an addressed `offer` only those that have it. Those that
+    /// aren't known to be up to date come last: they may never answer.
     pub(crate) fn file_peers(&self, offer: Option<&Addressed>) -> Vec<Member> {
         let (known, mut peers) = (&self.cx.members, self.members());
         peers.retain(|peer| offer.is_none_or(|offer| offer.includes(&peer.keys.signing)));
-        peers.retain(|peer| {
-            let understands = known.has_feature(&peer.keys.signing, Capabilities::FILE_NOTICES);
-            self.cx.is_member() && understands != Some(false)
-        });
-        peers.sort_by_key(|peer| !known.has_announced(&peer.keys.signing));
+        peers.retain(|_| self.cx.is_member());
+        peers.sort_by_key(|peer| !known.is_current(&peer.keys.signing));
         peers
     }
 

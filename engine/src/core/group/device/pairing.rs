@@ -2,7 +2,7 @@
 //!
 //! See `docs/wire/pairing.md`.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::{ControlMessage, RefusalReason};
 use sealpost_protocol::manifest::{GroupId, Member};
@@ -25,7 +25,7 @@ impl Device {
     pub fn handle_start_pairing(
         &mut self,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<PairingToken, EngineError> {
         if !matches!(self.cx.phase(), Phase::NotJoined | Phase::Member) {
             return Err(self.cx.lifecycle.not_member());
@@ -46,7 +46,7 @@ impl Device {
         &mut self,
         request: JoinRequestId,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<(), EngineError> {
         let requester = self.invitations.requester(request);
         let (keys, name) = requester.ok_or(EngineError::PairingClosed)?;
@@ -93,7 +93,7 @@ impl Device {
 
     /// Sends the pending refusals. A refusal that is lost only leaves its recipient waiting, so
     /// refusals bypass the outbox, which holds `Sync` messages for members only.
-    pub(super) fn push_refusals(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn push_refusals(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         for (recipient, refusal) in self.invitations.take_refusals() {
             let body = ControlMessage::JoinRefusal(refusal).encode(rng);
             self.relays
@@ -105,7 +105,7 @@ impl Device {
         &mut self,
         joiner: Member,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<(), IssueError> {
         let cx = &mut self.cx;
         let me = Member {
@@ -139,7 +139,7 @@ impl Device {
     ///
     /// New keys are needed because the request may still be accepted. The group would then list an
     /// absent device, and once it removed that device it would never admit the same keys again.
-    pub fn handle_cancel_join(&mut self, rng: &mut impl CryptoRngCore) {
+    pub fn handle_cancel_join(&mut self, rng: &mut impl CryptoRng) {
         if self.cx.phase() == Phase::PendingJoin {
             self.forget_group();
             self.cx.enter(Phase::NotJoined, None);
@@ -163,7 +163,7 @@ impl Device {
     pub fn handle_refuse_words(
         &mut self,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Result<(), EngineError> {
         if self.cx.is_member() && self.joining.is_active() {
             return self.handle_leave(now_ms);

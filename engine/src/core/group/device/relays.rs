@@ -134,13 +134,6 @@ impl Device {
         self.relays.route(relay)
     }
 
-    /// Returns whether a present or former member is served on all relays, and not only on home.
-    /// One that has announced nothing is for 30 days, because its announcement may be stranded.
-    #[must_use]
-    pub fn follows_relays(&self, member: &SigningPublic, now_ms: u64) -> bool {
-        self.relays.serves_everywhere(&self.cx, member, now_ms)
-    }
-
     /// Returns the relays and the members that can't follow them, for display.
     #[must_use]
     pub fn group_relays(&self) -> GroupRelays {

@@ -1,6 +1,6 @@
 //! Compares the members' summaries with this device's state, and [repairs](crate::core::group::repair) it.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::internal::repair::{RepairFields, Request, Summary, digest};
 use sealpost_protocol::internal::signed_record::{Record, SignedRecord};
@@ -46,7 +46,7 @@ impl Device {
 
     /// Acts on each member's latest summary. That waits until the inbox has been read, which often
     /// ends the difference. Returns whether this device has something to repeat.
-    pub(super) fn compare_summaries(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) -> bool {
+    pub(super) fn compare_summaries(&mut self, now_ms: u64, rng: &mut impl CryptoRng) -> bool {
         if !self.may_send_sync() {
             return false;
         }
@@ -74,7 +74,7 @@ impl Device {
                     .compare_timer(&mut self.cx, &member, theirs.timer, now_ms);
             }
             // Unconfirmed copies may hold what the member lacks, and their answer compares again.
-            if !self.cx.outbox.has_copies_for(&member.keys.noise) {
+            if !self.cx.outbox.is_sending_to(&member.keys.noise) {
                 repeats |= self.repeat_lacking(member.keys, &ours, &theirs, now_ms);
             }
         }
@@ -82,7 +82,7 @@ impl Device {
     }
 
     /// Pushes the probes that are due to the relays that are being read.
-    pub(super) fn push_probes(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn push_probes(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         let connected = self.relays_being_read();
         if connected.is_empty() || !self.cx.members.is_listed() || !self.may_send_sync() {
             return;

@@ -4,7 +4,7 @@
 //! The rules are in `docs/wire/delivery.md`.
 
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::control_message::{Capabilities, ControlMessage};
+use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::internal::addressing::{Addressee, Addressing};
 use sealpost_protocol::key::{DeviceKeys, MemberId};
 use sealpost_protocol::message_id::MessageId;
@@ -79,8 +79,8 @@ impl Device {
         Ok(id)
     }
 
-    /// Returns the members that get a new message. It fails unless every addressee is a member that
-    /// has announced the feature, because an older one would pass the message on.
+    /// Returns the members that get a new message. It fails unless every addressee is known to be
+    /// up to date, because another might pass the message on.
     fn recipients_of(&self, body: &[u8], kind: &BodyKind) -> Result<Vec<Member>, EngineError> {
         let (mut members, known) = (self.members(), &self.cx.members);
         // A program's own bytes may look like that field by chance.
@@ -90,8 +90,7 @@ impl Device {
         };
         members.retain(|member| {
             let key = &member.keys.signing;
-            addressing.reaches(key)
-                && known.has_feature(key, Capabilities::ADDRESSING) == Some(true)
+            addressing.reaches(key) && known.is_current(key)
         });
         let is_reached = |to: &Addressee| {
             let key = to.endpoint.member;
@@ -162,8 +161,7 @@ impl Device {
     }
 
     /// Counts the copies that haven't reached a relay where their recipient can be expected.
-    /// Those for an old member whose relay is dropped never will, and are left out. So are those
-    /// for a member that another one calls removed.
+    /// Those that wait for a member's update, or for the proof of its removal, are left out.
     #[must_use]
     pub fn waiting_copies(&self) -> u64 {
         let counts = |to: &DeviceKeys| !self.comparisons.is_reported_removed(&to.signing);

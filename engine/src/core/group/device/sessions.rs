@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 
@@ -98,7 +98,7 @@ impl Device {
         push: PushId,
         outcome: PushOutcome,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         let cx = &mut self.cx;
         self.sessions.handle_push(cx, &self.relays, outcome);
@@ -124,7 +124,7 @@ impl Device {
         push: PushId,
         rejection: Rejection,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         let copy = self.cx.outbox.copy_of(push);
         self.handle_push_outcome(push, PushOutcome::Refused(rejection.refusal()), now_ms, rng);

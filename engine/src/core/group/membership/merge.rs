@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use rand_core::RngCore;
+use rand_core::{Rng};
 use sealpost_protocol::key::{SigningPublic, SigningSecret};
 use sealpost_protocol::limit::GROUP_MEMBERS_MAX;
 use sealpost_protocol::manifest::{ManifestHash, SignedManifest};
@@ -85,7 +85,7 @@ impl Membership {
         now_ms: u64,
         online_and_drained: bool,
         secret: &SigningSecret,
-        rng: &mut impl RngCore,
+        rng: &mut impl Rng,
     ) {
         self.timer.pass(now_ms, online_and_drained);
         self.update_merge_timer(now_ms);
@@ -134,7 +134,7 @@ impl Membership {
     }
 
     /// Chooses a random delay within this device's time slot, so that members merge one at a time.
-    fn draw_delay(&self, rng: &mut impl RngCore) -> u64 {
+    fn draw_delay(&self, rng: &mut impl Rng) -> u64 {
         let rank = u64::try_from(self.rank()).unwrap_or(u64::MAX);
         let random_ms = rng.next_u64().checked_rem(MERGE_DELAY_MS).unwrap_or(0);
         rank.saturating_mul(MERGE_DELAY_MS)

@@ -7,7 +7,6 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::Outbox;
 use super::marks::Cursor;
-use super::routing::Support;
 use crate::core::group::relays::relay_list::RelayRole;
 use crate::core::group::step::OutboxKind;
 
@@ -43,8 +42,6 @@ pub(crate) struct Backlog {
     pub(crate) unconfirmed: Suffix,
     /// The messages with a copy that no relay on another computer has.
     pub(crate) here: Suffix,
-    /// Whether its copies leave the outbox as soon as this device's own relay has them.
-    pub(crate) ends_on_own_relay: bool,
     /// The sequence number of the oldest manifest that it isn't known to have.
     pub(crate) manifest: Option<u64>,
 }
@@ -62,8 +59,7 @@ impl Outbox {
         let Some((queue, topology)) = self.queues.get(member).zip(self.topology.as_ref()) else {
             return Backlog::default();
         };
-        let support = topology.members.get(member).map(|member| member.support);
-        let confirms = support == Some(Support::Announced);
+        let confirms = topology.members.get(member).is_some_and(|of| of.is_current);
         let elsewhere = topology
             .relays
             .iter()
@@ -86,13 +82,11 @@ impl Outbox {
             false => queue.marked(),
         });
         let manifest = unconfirmed.find(|(_, queued)| queued.kind == OutboxKind::GroupManifest);
-        let own_lane = own_relay.and_then(|own| queue.lanes.get(&own));
         Backlog {
             heard_ms: queue.active_ms.or(queue.contact.last_heard_ms()),
             confirms,
             unconfirmed: suffix(if confirms { Cursor::START } else { elsewhere }),
             here: suffix(elsewhere),
-            ends_on_own_relay: own_lane.is_some_and(|lane| lane.is_final),
             manifest: manifest.map(|(sequence, _)| sequence),
         }
     }

@@ -42,7 +42,7 @@ impl Outbox {
         for queue in self.queues.values_mut() {
             let is_full = queue.is_inbox_full();
             let seen = Observation {
-                expects_answers: queue.expects_answers,
+                expects_answers: queue.expects_answers && !queue.is_outdated,
                 has_unconfirmed: queue.copies.first(Cursor::START, queue.marked()).is_some(),
                 is_inbox_full: (is_full || !queue.has_waiting()).then_some(is_full),
                 has_read_own_inbox,
@@ -76,8 +76,8 @@ impl Outbox {
             .values()
             .filter(|queue| queue.is_waiting(sequence));
         if let Some(queue) = self.queues.get(recipient)
-            && queue.contact.explains_expiry()
-            && others.all(|other| other.contact.explains_expiry())
+            && queue.explains_expiry()
+            && others.all(Queue::explains_expiry)
         {
             step.changes.push(Change::ExpiryAttributed(
                 queue.recipient.signing.member_id(),
@@ -87,6 +87,10 @@ impl Outbox {
 }
 
 impl Queue {
+    fn explains_expiry(&self) -> bool {
+        self.is_outdated || self.contact.explains_expiry()
+    }
+
     /// Whether copies wait, and a relay that counts has refused the last for lack of room in the inbox.
     pub(super) fn is_inbox_full(&self) -> bool {
         let mut lanes = self.lanes.values();

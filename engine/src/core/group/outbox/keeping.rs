@@ -35,6 +35,9 @@ impl Outbox {
                 };
                 Some((relay_key(&marks.relay)?, lane))
             }));
+            if let Some(parked) = &marks.parked {
+                queue.restore_parked(parked);
+            }
             let deleted = marks.deleted.iter().copied();
             queue.deleted = deleted.filter(|of| queue.copies.contains(*of)).collect();
             queue.kept = marks.kept;
@@ -78,6 +81,7 @@ impl Outbox {
                 .copies
                 .between(Cursor::START, queue.released(topology));
             let erased = queue.deleted.range(..=queue.kept.sync);
+            let erased = erased.filter(|sequence| !queue.copies.parked.contains(sequence));
             let done = erased.chain(&queue.confirmed).copied().chain(released);
             let (done, is_all) = take_up_to(done, self.removal_budget());
             is_complete &= is_all;
@@ -145,17 +149,14 @@ impl Queue {
             relays: relays.collect(),
             sole: self.sole.clone(),
             deleted: self.deleted.iter().copied().collect(),
+            parked: self.describe_parked(),
         }
     }
 
-    /// Returns the copies that will never be confirmed and have reached all their relays: an old
-    /// member's own relay, or every relay if that is unknown or the device isn't a member.
+    /// Returns the control messages for a device that isn't a member, once every relay has them.
     fn released(&self, topology: &Topology) -> Cursor {
         if self.expects_answers {
             return Cursor::START;
-        }
-        if let Some(lane) = self.lanes.values().find(|lane| lane.is_final) {
-            return lane.stored;
         }
         let unfinished = topology.relays.iter().filter_map(|relay| {
             let lane = self.lanes.get(&relay.key)?;
@@ -163,9 +164,6 @@ impl Queue {
             is_owed.then_some(lane.stored)
         });
         let everywhere = unfinished.fold(self.kept, Cursor::min);
-        if self.is_unlocated(topology) {
-            return everywhere;
-        }
         Cursor {
             sync: 0,
             ..everywhere

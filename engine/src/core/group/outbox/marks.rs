@@ -24,6 +24,8 @@ pub struct Marks {
     /// The waiting copies whose message the user has deleted.
     #[prost(uint64, repeated, tag = "5")]
     pub(in crate::core) deleted: Vec<u64>,
+    #[prost(message, optional, tag = "6")]
+    pub(in crate::core) parked: Option<Parked>,
     /// The last `Sync` copy that may be shown as refused by the recipient's clock.
     #[prost(uint64, tag = "9")]
     pub(in crate::core) refused_through: u64,
@@ -32,6 +34,18 @@ pub struct Marks {
 }
 
 redacted_debug!(Marks(..));
+
+/// The range of the `Sync` copies that wait for the recipient's update.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub(in crate::core) struct Parked {
+    #[prost(uint64, tag = "1")]
+    pub(in crate::core) first: u64,
+    #[prost(uint64, tag = "2")]
+    pub(in crate::core) last: u64,
+    /// The copies in between that don't wait.
+    #[prost(uint64, repeated, tag = "3")]
+    pub(in crate::core) except: Vec<u64>,
+}
 
 /// The marks of one relay.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -100,14 +114,14 @@ pub(in crate::core) struct Queries {
     pub(in crate::core) last_ms: u64,
 }
 
-/// Confines a queue to one relay, which may hold earlier copies that weren't kept. On another
-/// relay, later copies could overtake those.
+/// Confines a queue to one relay, which may hold copies that an earlier release didn't keep. On
+/// another relay, later copies could overtake those.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(in crate::core) struct SoleRelay {
     /// The relay's key, or nothing for home.
     #[prost(bytes = "vec", tag = "1")]
     pub(in crate::core) relay: Vec<u8>,
-    /// Since when copies have been kept, or `None` while the recipient is too old for that.
+    /// Since when copies have been kept, or `None` before this release has first run.
     #[prost(uint64, optional, tag = "2")]
     pub(in crate::core) kept_since_ms: Option<u64>,
 }

@@ -1,6 +1,6 @@
 //! Seals the outbox's copies into envelopes, and pushes them to the relays in batches.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::limit::{BATCH_BYTES_MAX, BATCH_COPIES_MAX};
 
@@ -28,7 +28,7 @@ enum SealError {
     Failed(SendFailure),
 }
 
-impl<R: CryptoRngCore, L: Lookup> Pusher<'_, R, L> {
+impl<R: CryptoRng, L: Lookup> Pusher<'_, R, L> {
     /// Seals and pushes every copy that is ready. Expired copies are failed instead; if they exceed
     /// the per-step removal limit, the remaining work is left for the next step.
     pub(crate) fn push_ready(mut self) {

@@ -3,7 +3,7 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
@@ -154,7 +154,7 @@ impl Outbox {
         push: PushId,
         outcome: PushOutcome,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
         step: &mut Step,
     ) {
         if push == PushId::UNTRACKED {
@@ -195,7 +195,7 @@ impl Outbox {
         copy: &Ready,
         is_unanswered: bool,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         if let Some(lane) = self.lane_of(copy) {
             lane.retry_at_ms = now_ms.saturating_add(backoff_ms(lane.failures, rng));
@@ -391,7 +391,7 @@ fn failure_of(refusal: Refusal) -> SendFailure {
 }
 
 /// Returns the retry delay after `failures` earlier failures: exponential backoff with jitter.
-fn backoff_ms(failures: u32, rng: &mut impl CryptoRngCore) -> u64 {
+fn backoff_ms(failures: u32, rng: &mut impl CryptoRng) -> u64 {
     let delay_ms = timing::backoff_ms(failures);
     timing::jittered_ms(delay_ms, timing::JITTER_PERCENT, rng.next_u32().into())
         .clamp(timing::BACKOFF_FIRST_MS, timing::BACKOFF_MAX_MS)

@@ -26,8 +26,8 @@ pub(super) struct Queue {
     pub(super) deleted: BTreeSet<u64>,
     pub(super) lanes: BTreeMap<NoisePublic, Lane>,
     pub(super) sole: Option<SoleRelay>,
-    /// Whether the recipient reads only a relay that has been dropped.
-    pub(super) is_stranded: bool,
+    /// Whether the recipient needs an update.
+    pub(super) is_outdated: bool,
     pub(super) contact: Contact,
     /// The time of the recipient's latest envelope in this run, more precise than `contact`.
     pub(super) active_ms: Option<u64>,
@@ -55,7 +55,7 @@ impl Queue {
             deleted: BTreeSet::new(),
             lanes: BTreeMap::new(),
             sole: None,
-            is_stranded: false,
+            is_outdated: false,
             contact: Contact::default(),
             active_ms: None,
             heard_on: None,
@@ -68,6 +68,11 @@ impl Queue {
 
     pub(super) fn has_waiting(&self) -> bool {
         self.copies.first(self.kept, Cursor::END).is_some()
+    }
+
+    /// Whether a copy is waiting or parked.
+    pub(super) fn has_unsent(&self) -> bool {
+        self.has_waiting() || !self.copies.parked.is_empty()
     }
 
     pub(super) fn is_waiting(&self, sequence: u64) -> bool {
@@ -86,21 +91,12 @@ impl Queue {
         self.lanes.get(&relay?)
     }
 
-    /// Counts the copies that are worth waiting for. For a stranded recipient, that is only the
-    /// first attempt to push the removal, because its relay may never return.
     pub(super) fn waiting_copies(&self) -> usize {
-        let through = if self.is_stranded {
-            let lanes = self.lanes.values();
-            let untried = lanes.filter(|lane| lane.is_newly_dropped && lane.failures == 0);
-            untried.fold(Cursor::START, |through, lane| through.max(lane.reach))
-        } else {
-            Cursor::END
-        };
-        self.copies.between(self.kept, through).count()
+        self.copies.between(self.kept, Cursor::END).count()
     }
 
     pub(super) fn is_idle(&self) -> bool {
-        self.copies.is_empty() && self.lanes.values().all(|lane| lane.pushing.is_empty())
+        self.copies.is_empty() && self.copies.parked.is_empty() && self.lanes.values().all(|lane| lane.pushing.is_empty())
     }
 
     pub(super) fn is_pushing(&self, sequence: u64) -> bool {
@@ -116,19 +112,30 @@ pub(super) struct Copies {
     /// The copies that are never held.
     pub(super) control: BTreeSet<u64>,
     pub(super) sync: BTreeSet<u64>,
+    /// The `Sync` copies that wait for the recipient's update. No cursor covers them.
+    pub(super) parked: BTreeSet<u64>,
 }
 
 impl Copies {
+    /// Whether no copy is on the lanes.
     pub(super) fn is_empty(&self) -> bool {
         self.control.is_empty() && self.sync.is_empty()
     }
 
     pub(super) fn contains(&self, sequence: u64) -> bool {
-        self.control.contains(&sequence) || self.sync.contains(&sequence)
+        self.control.contains(&sequence) || self.is_sync(sequence)
+    }
+
+    pub(super) fn is_sync(&self, sequence: u64) -> bool {
+        self.sync.contains(&sequence) || self.parked.contains(&sequence)
+    }
+
+    pub(super) fn all_sync(&self) -> impl Iterator<Item = &u64> {
+        self.sync.union(&self.parked)
     }
 
     pub(super) fn remove(&mut self, sequence: u64) -> bool {
-        self.control.remove(&sequence) || self.sync.remove(&sequence)
+        self.control.remove(&sequence) || self.sync.remove(&sequence) || self.parked.remove(&sequence)
     }
 
     /// Returns the copies behind `after` and up to `through`, control messages first.
@@ -203,13 +210,11 @@ pub(super) struct Lane {
     pub(super) reach: Cursor,
     /// For a dropped relay, the sequence number of the removal that dropped it.
     pub(super) removal: u64,
-    /// Whether that removal was queued since this machine started.
-    pub(super) is_newly_dropped: bool,
     /// Whether a Receive Session with the relay is up.
     pub(super) is_up: bool,
     /// Whether an `Ack` ends a copy's waiting.
     pub(super) counts: bool,
-    /// Whether an `Ack` removes a copy, because the recipient will never confirm it.
+    /// Whether an `Ack` removes a copy, because nobody confirms a join request.
     pub(super) is_final: bool,
     /// The copies of the unanswered batch.
     pub(super) pushing: BTreeSet<u64>,

@@ -15,15 +15,21 @@ impl Outbox {
         self.in_flight.get(&push).map(|flight| flight.copy.clone())
     }
 
-    /// Whether a copy for the recipient is waiting, kept or in flight.
+    /// Whether a copy for the recipient is parked, waiting, kept or in flight.
     pub(in crate::core) fn has_copies_for(&self, recipient: &NoisePublic) -> bool {
         self.queues
             .get(recipient)
             .is_some_and(|queue| !queue.is_idle())
     }
 
+    /// Whether a copy for the recipient is on its way, so that a query will follow it.
+    pub(in crate::core) fn is_sending_to(&self, recipient: &NoisePublic) -> bool {
+        let queue = self.queues.get(recipient);
+        queue.is_some_and(|queue| !queue.copies.is_empty())
+    }
+
     pub(in crate::core) fn has_waiting_for(&self, recipient: &NoisePublic) -> bool {
-        self.queues.get(recipient).is_some_and(Queue::has_waiting)
+        self.queues.get(recipient).is_some_and(Queue::has_unsent)
     }
 
     /// Whether this copy is in the outbox, and its recipient hasn't confirmed it.
@@ -142,7 +148,7 @@ impl Outbox {
             if queue.saved.is_some() {
                 step.changes.push(Change::MarksSaved(old, None));
             }
-            for &sequence in queue.copies.control.iter().chain(&queue.copies.sync) {
+            for &sequence in queue.copies.control.iter().chain(queue.copies.all_sync()) {
                 if let Some(queued) = self.messages.get_mut(&sequence) {
                     queued.copies = queued.copies.saturating_sub(1);
                 }

@@ -35,26 +35,18 @@ impl Outbox {
             .map(|(queue, _)| queue.recipient)
     }
 
-    /// Whether there are such relays, and each member is heard on one of them. An old member whose
-    /// relay is known doesn't count.
+    /// Whether there are such relays, and each member is heard on one of them.
     pub(in crate::core) fn is_everybody_heard_on(&self, relays: &[NoisePublic]) -> bool {
         let is_heard = |queue: &Queue| {
             let mut lanes = relays.iter().filter_map(|relay| queue.lanes.get(relay));
             lanes.any(|lane| lane.heard_ms.is_some())
         };
-        let topology = self.topology.as_ref();
-        let is_unlocated = |queue: &Queue| topology.is_some_and(|of| queue.is_unlocated(of));
         !relays.is_empty()
             && self
                 .queues
                 .values()
-                .filter(|queue| queue.expects_answers || is_unlocated(queue))
+                .filter(|queue| queue.expects_answers)
                 .all(is_heard)
-    }
-
-    /// Whether an old member reads no other relay.
-    pub(in crate::core) fn is_sole_relay(&self, relay: NoisePublic) -> bool {
-        self.lanes_on(relay).any(|(_, lane)| lane.is_final)
     }
 
     /// Whether the relay is owed a copy, may bring an answer, or is where a member is reached.

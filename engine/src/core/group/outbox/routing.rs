@@ -35,16 +35,8 @@ pub(in crate::core) struct Relay {
 
 pub(in crate::core) struct Recipient {
     pub(in crate::core) keys: DeviceKeys,
-    pub(in crate::core) support: Support,
-}
-
-/// Whether a member listens on all relays and answers queries.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::core) enum Support {
-    Announced,
-    /// It has announced nothing yet.
-    Assumed,
-    Missing,
+    /// Whether it is known to listen on all relays and to answer queries.
+    pub(in crate::core) is_current: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -136,7 +128,7 @@ impl Outbox {
         let lane = queue.lanes.entry(relay).or_default();
         lane.heard_ms = Some(now_ms);
         let recipient = topology.and_then(|known| known.members.get(&member.noise));
-        if recipient.is_some_and(|member| member.support == Support::Announced) {
+        if recipient.is_some_and(|member| member.is_current) {
             lane.queries.unanswered = lane.queries.unanswered.min(1);
         }
     }
@@ -178,23 +170,16 @@ impl Queue {
         let is_dropped = |relay: &Relay| relay.role == RelayRole::Dropped;
         for relay in last.relays.iter().filter(|relay| !is_dropped(relay)) {
             if next.relay(relay.key).is_some_and(is_dropped) {
-                let lane = self.lanes.entry(relay.key).or_default();
-                (lane.removal, lane.is_newly_dropped) = (*removal, true);
+                self.lanes.entry(relay.key).or_default().removal = *removal;
             }
         }
     }
 
     fn route(&mut self, topology: &Topology, now_ms: u64) {
         let member = topology.members.get(&self.recipient.noise);
-        let support = match topology.stage {
-            Stage::Joining => Some(Support::Missing),
-            // Like a former member, it gets its copies on every relay and confirms none.
-            _ if self.is_unlocated(topology) => None,
-            _ => member.map(|member| member.support),
-        };
-        self.expects_answers = matches!(support, Some(Support::Announced | Support::Assumed));
+        self.expects_answers = member.is_some();
         self.check_silence(now_ms);
-        let sole = self.update_sole(topology, support, now_ms);
+        let sole = self.update_sole(topology, now_ms);
         let heard = self.heard_on.and_then(|key| topology.relay(key));
         let heard = heard.filter(|relay| relay.is_up && relay.role != RelayRole::Dropped);
         let best = Relay::best(&topology.relays);
@@ -203,7 +188,7 @@ impl Queue {
             .filter(|relay| relay.role != RelayRole::Dropped)
             .map(|relay| relay.key);
         // Using the active relays beside a retired one lets the recipient be heard there.
-        let spreads = support != Some(Support::Announced)
+        let spreads = !member.is_some_and(|member| member.is_current)
             || topology.stage != Stage::Running
             || self.is_held_up()
             || primary.is_none_or(|relay| !relay.is_up || relay.role != RelayRole::Active);
@@ -222,14 +207,14 @@ impl Queue {
             };
             let lane = self.lanes.entry(relay.key).or_default();
             lane.reach = match relay.role {
-                RelayRole::Dropped if sole.is_none() || is_primary => Cursor {
+                RelayRole::Dropped if sole.is_none() => Cursor {
                     control: lane.removal,
                     sync: 0,
                 },
                 _ if is_used => Cursor::END,
                 _ => Cursor::START,
             };
-            lane.is_final = is_primary && support == Some(Support::Missing);
+            lane.is_final = is_primary && topology.stage == Stage::Joining;
             lane.counts = match sole {
                 Some(_) => is_primary,
                 // The removed device may discard its removal, so another relay must have it.
@@ -237,18 +222,6 @@ impl Queue {
                 None => relay.counts || own_relay_counts || lane.heard_ms.is_some(),
             };
         }
-        self.is_stranded =
-            self.sole.is_some() && self.lanes.values().all(|lane| lane.reach != Cursor::END);
-    }
-
-    /// Whether the recipient is a member that reads only one of several relays, and hasn't shown
-    /// which. It may have joined through another relay than this device.
-    pub(super) fn is_unlocated(&self, topology: &Topology) -> bool {
-        let member = topology.members.get(&self.recipient.noise);
-        member.is_some_and(|member| member.support == Support::Missing)
-            && topology.relays.len() > 1
-            && self.sole.is_none()
-            && self.heard_on.is_none()
     }
 
     /// Whether the primary relay has failed, or has brought no confirmation in time.
@@ -272,39 +245,17 @@ impl Queue {
     }
 
     /// Updates and returns the one relay that the queue is confined to, if it is.
-    fn update_sole<'a>(
-        &mut self,
-        topology: &'a Topology,
-        support: Option<Support>,
-        now_ms: u64,
-    ) -> Option<&'a Relay> {
+    fn update_sole<'a>(&mut self, topology: &'a Topology, now_ms: u64) -> Option<&'a Relay> {
         let relay_of = |sole: &SoleRelay| {
             let named = relay_key(&sole.relay).and_then(|key| topology.relay(key));
             named.or_else(|| topology.relay(topology.home()?))
         };
-        if support == Some(Support::Missing) {
-            let sole = self.sole.get_or_insert_default();
-            // A join request is followed by nothing that could overtake it.
-            if topology.stage == Stage::Joining {
-                return relay_of(&self.sole.take()?);
-            }
-            sole.kept_since_ms = None;
-            if let Some(heard) = self.heard_on {
-                let is_elsewhere = Some(heard) != topology.home();
-                sole.relay = if is_elsewhere {
-                    heard.as_bytes().to_vec()
-                } else {
-                    Vec::new()
-                };
-            }
-        } else {
-            self.sole.take_if(|sole| {
-                let since_ms = *sole.kept_since_ms.get_or_insert(now_ms);
-                support.is_none()
-                    || now_ms.saturating_sub(since_ms) >= RELAY_LIFE_MS_MAX
-                    || relay_of(sole).is_none_or(|relay| relay.role != RelayRole::Active)
-            });
-        }
+        self.sole.take_if(|sole| {
+            let since_ms = *sole.kept_since_ms.get_or_insert(now_ms);
+            !self.expects_answers
+                || now_ms.saturating_sub(since_ms) >= RELAY_LIFE_MS_MAX
+                || relay_of(sole).is_none_or(|relay| relay.role != RelayRole::Active)
+        });
         relay_of(self.sole.as_ref()?)
     }
 }

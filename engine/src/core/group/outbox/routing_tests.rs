@@ -1,7 +1,7 @@
 //! Tests of the outbox's lanes that need exact control over relays and outcomes.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::SeedableRng;
+use rand_core::{SeedableRng};
 use sealpost_protocol::frame::Refusal;
 
 use super::*;

@@ -37,7 +37,7 @@ impl Queue {
             (sequence <= self.refused_through && !is_raised).then_some(sent_at_ms);
         let member = self.recipient.signing;
         let is_settled = self.confirmed.contains(&sequence) || self.deleted.contains(&sequence);
-        (self.copies.sync.contains(&sequence) && !is_settled).then_some(Unconfirmed {
+        (self.copies.is_sync(sequence) && !is_settled).then_some(Unconfirmed {
             member,
             sequence,
             was_on_relay,

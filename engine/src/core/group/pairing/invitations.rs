@@ -19,7 +19,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::control_message::{JoinRefusal, RefusalReason};
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::name::DeviceName;
@@ -124,7 +124,7 @@ impl Invitations {
         &mut self,
         me: DeviceKeys,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> PairingToken {
         self.close(Spent::Closed);
         self.relay = None;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use rand_core::CryptoRngCore;
-use sealpost_protocol::control_message::{Capabilities, ControlMessage, MemberAnnouncement};
+use rand_core::{CryptoRng};
+use sealpost_protocol::control_message::{ControlMessage, MemberAnnouncement};
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::wrapper::{Encapsulation, Prekey, PrekeyId, PrekeyStatus};
 
@@ -76,14 +76,6 @@ impl Exchanges {
         if let Some(activity) = self.activity.get_mut(member) {
             activity.opened_ms = None;
         }
-    }
-
-    /// Where copies aren't kept, no query reveals a lost prekey, but a request for a receipt may.
-    pub(crate) fn handle_receipt_request(&mut self, cx: &mut Context, from: &SigningPublic) {
-        self.react(cx, from, |exchange, _| match exchange.theirs {
-            Some(_) => Reaction::Repeat,
-            None => Reaction::Nothing,
-        });
     }
 
     pub(crate) fn handle_opened(
@@ -163,7 +155,7 @@ impl Exchanges {
         &mut self,
         cx: &mut Context,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         if !cx.is_member() {
             return;
@@ -198,7 +190,7 @@ impl Exchanges {
         mut stated: MemberAnnouncement,
         to: DeviceKeys,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         let Some(exchange) = self.stored.get(&to.signing) else {
             return;
@@ -220,7 +212,7 @@ impl Exchanges {
         cx: &mut Context,
         reachable: &[DeviceKeys],
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> bool {
         let (mut due_ms, mut is_any) = (Vec::new(), false);
         for to in reachable {
@@ -302,9 +294,8 @@ impl Exchanges {
 
     pub(crate) fn protection(&self, cx: &Context, now_ms: u64) -> BTreeMap<MemberId, Protection> {
         let describe = |keys: DeviceKeys| {
-            let is_capable = cx.members.has_feature(&keys.signing, Capabilities::PREKEYS);
             let protection = match self.stored.get(&keys.signing) {
-                Some(exchange) => exchange.protection(is_capable, now_ms),
+                Some(exchange) => exchange.protection(now_ms),
                 None => Protection::Waiting,
             };
             let unheard_ms = cx.outbox.contact(&keys.noise).unheard_since_ms();

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sealpost_protocol::body::Body;
-use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::conversation::{Receipt, ReceiptMessage, ReceiptRequest, Serial, checksum};
 use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
@@ -131,7 +130,7 @@ impl Peers {
     /// Rules out resending the messages so far, if the member has announced that it sends no
     /// receipts. Silence doesn't count, because the member may only be offline.
     pub(crate) fn note_receipts_off(&mut self, members: &Members, member: &SigningPublic) {
-        if members.has_feature(member, Capabilities::RECEIPTS) == Some(false) {
+        if members.sends_receipts(member) == Some(false) {
             let counter = self.last_counter();
             self.change(member, |peer| peer.outgoing.handle_receipts_off(counter));
         }
@@ -148,7 +147,7 @@ impl Peers {
     pub(crate) fn may_resend_history(&self, members: &Members, counter: u64) -> bool {
         self.peers.iter().any(|(member, peer)| {
             peer.outgoing.may_resend_history(counter)
-                && members.has_feature(member, Capabilities::RECEIPTS) != Some(false)
+                && members.sends_receipts(member) != Some(false)
         })
     }
 
@@ -274,7 +273,7 @@ impl Peers {
     /// outbox, and any copies that it overtook would appear to be lost.
     fn may_request(&self, cx: &Context, to: &DeviceKeys) -> bool {
         // A member with no announcement may not support receipts, so stop if it never answers.
-        let announced = cx.members.has_feature(&to.signing, Capabilities::RECEIPTS);
+        let announced = cx.members.sends_receipts(&to.signing);
         let sends_receipts = announced.unwrap_or_else(|| {
             let peer = self.peers.get(&to.signing);
             peer.is_some_and(|peer| !peer.outgoing.is_silent())

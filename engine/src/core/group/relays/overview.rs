@@ -1,7 +1,6 @@
 //! Describes the relays for the user, and what removing a member would do to them.
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 
 use super::relay_list::{
@@ -33,9 +32,9 @@ struct Approval {
 impl<F: Fn(NoisePublic) -> Connection> Overview<'_, F> {
     pub(crate) fn group_relays(&self) -> GroupRelays {
         let (cx, relays) = (self.cx, self.relays);
-        let (unannounced_members, old_members) = self
+        let (old_members, unannounced_members) = self
             .home_bound_members()
-            .partition(|of| relays.serves_everywhere(cx, &of.keys.signing, relays.now_ms));
+            .partition(|of| relays.needs_update(cx, &of.keys.signing, relays.now_ms));
         GroupRelays {
             relays: relays.selected.iter().map(|of| self.describe(of)).collect(),
             old_members,
@@ -70,13 +69,11 @@ impl<F: Fn(NoisePublic) -> Connection> Overview<'_, F> {
         }
     }
 
-    /// The other members that haven't announced that they use several relays.
+    /// The other members that aren't known to use several relays.
     fn home_bound_members(&self) -> impl Iterator<Item = Member> {
         let members = &self.cx.members;
-        members.others().map(Member::of).filter(|member| {
-            let announced = members.has_feature(&member.keys.signing, Capabilities::SEVERAL_RELAYS);
-            announced != Some(true)
-        })
+        let others = members.others().map(Member::of);
+        others.filter(|member| !members.is_current(&member.keys.signing))
     }
 
     fn describe(&self, relay: &Selected) -> GroupRelay {

@@ -2,13 +2,13 @@
 //!
 //! The rules are in `docs/wire/several-relays.md`.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 
 use super::Relays;
 use super::relay_list::{ListedState, RelayRole, RelayRoute};
 use crate::core::group::context::Context;
-use crate::core::group::outbox::{Recipient, Relay, Stage, Support, Topology};
+use crate::core::group::outbox::{Recipient, Relay, Stage, Topology};
 use crate::core::group::step::OutboxKind;
 use crate::core::status::Phase;
 
@@ -40,7 +40,6 @@ impl Relays {
         }
         while let Some(overdue) = self.list.overdue_relay(now_ms)
             && !self.wants_fallback(cx)
-            && !cx.outbox.is_sole_relay(overdue)
         {
             self.change(cx, now_ms, |list| list.set_retained(overdue, false));
         }
@@ -52,7 +51,10 @@ impl Relays {
         if self.routes.is_empty() {
             return;
         }
-        let recipient = |keys: DeviceKeys| (keys.noise, self.recipient(cx, keys, now_ms));
+        let recipient = |keys: DeviceKeys| {
+            let is_current = cx.members.is_current(&keys.signing);
+            (keys.noise, Recipient { keys, is_current })
+        };
         let topology = Topology {
             relays: Vec::from_iter(self.routes.iter().map(|of| self.outbox_relay(cx, of))),
             members: cx.members.other_keys().into_iter().map(recipient).collect(),
@@ -84,7 +86,7 @@ impl Relays {
         recipient: NoisePublic,
         body: &[u8],
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         let is_usable = |route: &&RelayRoute| {
             route.role != RelayRole::Dropped
@@ -114,15 +116,6 @@ impl Relays {
         }
     }
 
-    fn recipient(&self, cx: &Context, keys: DeviceKeys, now_ms: u64) -> Recipient {
-        let support = match self.serves_everywhere(cx, &keys.signing, now_ms) {
-            true if cx.members.has_announced(&keys.signing) => Support::Announced,
-            true => Support::Assumed,
-            false => Support::Missing,
-        };
-        Recipient { keys, support }
-    }
-
     /// Whether the outbox message `sequence` is a statement that belongs to a removal. It goes
     /// wherever the removal goes, and ahead of it.
     fn accompanies_removal(&self, sequence: u64) -> bool {
@@ -142,8 +135,7 @@ impl Relays {
         let Some(membership) = cx.members.membership().filter(|_| is_needed) else {
             return false;
         };
-        let mut members = cx.members.other_keys();
-        members.retain(|to| self.serves_everywhere(cx, &to.signing, now_ms));
+        let members = cx.members.other_keys();
         for manifest in membership.removals_to_forward(&removed) {
             let mut recipients = members.clone();
             recipients.retain(|to| to.signing != *manifest.issuer() && manifest.lists(&to.signing));

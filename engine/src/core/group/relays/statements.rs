@@ -98,8 +98,7 @@ impl Relays {
         let mut recipients = cx.members.other_keys();
         recipients.retain(|to| {
             let record = self.list.members.get(&to.signing);
-            self.serves_everywhere(cx, &to.signing, now_ms)
-                && record.is_none_or(|record| is_due(record, digest))
+            record.is_none_or(|record| is_due(record, digest))
         });
         let sequence = self.queue_statement(cx, statement, &recipients, now_ms)?;
         let has_proof = self.hosting.is_some();
@@ -286,7 +285,7 @@ impl Relays {
             .collect()
     }
 
-    /// Records the relay that a member's device info claims. Older hosts state it nowhere else.
+    /// Records the relay that a member's device info claims. Its proof may never arrive.
     pub(crate) fn receive_claim(
         &mut self,
         cx: &mut Context,

@@ -191,16 +191,15 @@ impl Comparisons {
         now_ms: u64,
     ) -> Option<u32> {
         let member = &to.signing;
-        // Such a member counts as old, but may only have been off for all that time.
-        let is_unheard =
-            !cx.members.has_announced(member) && !relays.serves_everywhere(cx, member, now_ms);
-        let gets_no_queries = is_unheard || self.is_reported_removed(member);
-        if is_start && cx.compares_with(member) == Some(true) {
+        // Such a member may only have been off, or its announcement may have been lost.
+        let is_outdated = relays.needs_update(cx, member, now_ms);
+        let gets_no_queries = is_outdated || self.is_reported_removed(member);
+        if is_start && cx.members.is_current(member) {
             // Nothing in a store shows that it was restored, so every start has to ask.
             self.peer(member).take_start_probe(now_ms)
         } else if gets_no_queries && cx.outbox.has_waiting_for(&to.noise) {
             self.peer(member).take_daily_probe(now_ms)
-        } else if is_unheard && cx.members.removed().next().is_some() {
+        } else if is_outdated && cx.members.removed().next().is_some() {
             self.peer(member).take_renewal(now_ms)
         } else {
             None

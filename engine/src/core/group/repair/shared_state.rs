@@ -74,7 +74,6 @@ impl SharedState<'_> {
             ..RepairFields::default()
         };
         if let Some((attempt, membership)) = attempt.zip(self.cx.members.membership())
-            && self.cx.compares_with(to) != Some(false)
             && membership.may_be_unknown_to(to)
         {
             let mut room = room_in_repair(is_small(attempt));

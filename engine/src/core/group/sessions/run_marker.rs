@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::{CryptoRng, CryptoRngCore, RngCore};
+use rand_core::{CryptoRng};
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::NoisePublic;
 
@@ -99,7 +99,7 @@ impl OwnRuns {
         cx: &mut Context,
         sources: impl ExactSizeIterator<Item = NoisePublic>,
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) {
         let is_only = sources.len() == 1;
         let in_use = sources.filter(|relay| is_only || cx.inbox.is_connected_to(*relay));

@@ -2,7 +2,7 @@
 //! digits after `reveal`. Once the user confirms, it creates the link, claims the link's mailbox
 //! and sends `welcome`.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::limit::{LINK_ENVELOPE_VERSION, LINK_PAIRING_MS};
 use sealpost_protocol::link::pairing::{Challenge, Hello, Reveal, Welcome};
 use sealpost_protocol::link::payload::{Kind, PayloadId};
@@ -20,7 +20,7 @@ pub(super) struct ShowingA {
 }
 
 impl ShowingA {
-    pub(super) fn new(rng: &mut impl CryptoRngCore) -> Self {
+    pub(super) fn new(rng: &mut impl CryptoRng) -> Self {
         Self {
             secret: ExchangeSecret::generate(rng),
             hello: None,
@@ -39,7 +39,7 @@ impl LinkPairing {
 
     /// The first `hello` counts. Another one says that two devices have the code, as long as
     /// nobody has confirmed; after that it changes nothing any more.
-    pub(super) fn take_hello(&mut self, id: PayloadId, body: &[u8], rng: &mut impl CryptoRngCore) {
+    pub(super) fn take_hello(&mut self, id: PayloadId, body: &[u8], rng: &mut impl CryptoRng) {
         let is_confirmed = self.is_confirmed;
         let Some(hello) = Hello::decode(body) else {
             self.fail_unless_confirmed(PairingFailure::Mismatch);
@@ -113,7 +113,7 @@ impl LinkPairing {
         self.phase = PairingPhase::Finishing;
     }
 
-    pub(super) fn send_welcome(&mut self, rng: &mut impl CryptoRngCore) {
+    pub(super) fn send_welcome(&mut self, rng: &mut impl CryptoRng) {
         let Some(rotation) = &self.rotation else {
             return;
         };

@@ -2,7 +2,7 @@
 //! `challenge` with `reveal`, and shows the digits. It creates the link once the user has confirmed
 //! *and* a valid `welcome` has arrived.
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::limit::LINK_ENVELOPE_VERSION;
 use sealpost_protocol::link::pairing::{Challenge, Hello, Reveal, Welcome};
 use sealpost_protocol::link::payload::{Kind, PayloadId};
@@ -31,7 +31,7 @@ pub(super) struct JoiningB {
 }
 
 impl JoiningB {
-    pub(super) fn new(platform: &str, rng: &mut impl CryptoRngCore) -> Self {
+    pub(super) fn new(platform: &str, rng: &mut impl CryptoRng) -> Self {
         Self {
             platform: platform.to_owned(),
             secret: ExchangeSecret::generate(rng),
@@ -66,7 +66,7 @@ impl LinkPairing {
         matches!(&self.side, Side::B(side) if side.challenge.is_none())
     }
 
-    pub(super) fn send_hello(&mut self, rng: &mut impl CryptoRngCore) {
+    pub(super) fn send_hello(&mut self, rng: &mut impl CryptoRng) {
         let name = self.my_name.clone();
         let Some(side) = self.side_b() else { return };
         let hello = Hello {
@@ -82,7 +82,7 @@ impl LinkPairing {
     }
 
     /// The first `challenge` counts; it must answer this device's own `hello`.
-    pub(super) fn take_challenge(&mut self, body: &[u8], rng: &mut impl CryptoRngCore) {
+    pub(super) fn take_challenge(&mut self, body: &[u8], rng: &mut impl CryptoRng) {
         let (key, id) = (self.key.clone(), self.id);
         let Some(side) = self.side_b() else { return };
         let Some(challenge) = Challenge::decode(body) else {

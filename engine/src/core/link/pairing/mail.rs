@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::limit::LINK_LAST_MAX;
 use sealpost_protocol::link::envelope;
 use sealpost_protocol::link::key::Role;
@@ -67,7 +67,7 @@ impl LinkPairing {
         &mut self,
         kind: Kind,
         body: Vec<u8>,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Option<PayloadId> {
         let id = PayloadId::generate(rng);
         let header = Header {
@@ -92,7 +92,7 @@ impl LinkPairing {
 
     /// The HEAD before B's `hello`: whatever lies there is another device's. B says `hello`
     /// all the same, so that A learns of it.
-    pub(super) fn take_head(&mut self, last: Option<u64>, rng: &mut impl CryptoRngCore) {
+    pub(super) fn take_head(&mut self, last: Option<u64>, rng: &mut impl CryptoRng) {
         self.mail.wants_head = false;
         self.mail.last = last.unwrap_or(0);
         self.mail.is_shared |= self.mail.last > 0;
@@ -103,7 +103,7 @@ impl LinkPairing {
         }
     }
 
-    pub(super) fn take_page(&mut self, done: &Done, rng: &mut impl CryptoRngCore) {
+    pub(super) fn take_page(&mut self, done: &Done, rng: &mut impl CryptoRng) {
         let before = self.mail.cursor;
         let direction = self.role.reads();
         for found in &done.envelopes {

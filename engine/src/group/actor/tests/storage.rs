@@ -3,7 +3,7 @@
 use std::fs;
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::SeedableRng;
+use rand_core::{SeedableRng};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
@@ -252,8 +252,8 @@ async fn interrupted_reset_completes_at_the_next_start() {
     make_outdated(&home).await;
     let mut keys = home.group_keys();
     let in_use = keys.identities()[0].id;
-    let secrets = DeviceSecrets::generate(&mut OsRng);
-    keys.add_identity(&in_use, secrets.clone(), &mut OsRng);
+    let secrets = DeviceSecrets::generate(&mut system_rng());
+    keys.add_identity(&in_use, secrets.clone(), &mut system_rng());
     home.save_keys(&keys);
     let group = open_above_floor(&home).unwrap();
     assert!(group.is_reset);
@@ -264,7 +264,7 @@ async fn interrupted_reset_completes_at_the_next_start() {
     make_outdated(&home).await;
     let mut keys = home.group_keys();
     let in_use = keys.identities()[0].id;
-    let fresh = keys.add_identity(&in_use, secrets.clone(), &mut OsRng);
+    let fresh = keys.add_identity(&in_use, secrets.clone(), &mut system_rng());
     home.save_keys(&keys);
     Store::reset(FLOOR, &home.database(), keys.database_key(), &fresh, NOW_MS).unwrap();
     let group = open_above_floor(&home).unwrap();
@@ -285,7 +285,7 @@ async fn reset_is_refused_with_a_wrong_key_or_a_supported_version() {
     let damaged = crate::db::OpenFault::Storage(StorageFault::Damaged);
     let wrong_key = Store::reset(FLOOR, &home.database(), &[7; 32], &first, NOW_MS);
     assert_eq!(wrong_key, Err(damaged));
-    home.save_keys(&GroupKeys::generate(&mut OsRng));
+    home.save_keys(&GroupKeys::generate(&mut system_rng()));
     let refused = open_above_floor(&home).err();
     assert_eq!(refused, Some(OpenError::Storage(StorageFault::Damaged)));
     assert!(fs::read(home.database()).unwrap() == before, "left alone");

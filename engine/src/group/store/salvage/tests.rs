@@ -18,7 +18,7 @@ const MESSAGES: u8 = 200;
 const ROWS_PER_PAGE: usize = 12;
 
 fn message(number: u8) -> NewMessage {
-    use rand_core::SeedableRng;
+    use rand_core::{SeedableRng};
     let keys = DeviceSecrets::generate(&mut rand_chacha::ChaCha20Rng::seed_from_u64(1)).keys();
     let author = Member {
         id: keys.signing.member_id(),
@@ -71,7 +71,7 @@ fn orphans(store: &Store) -> i64 {
 
 /// Whether a state machine could be built from the store; a simplified form of the group's check.
 fn is_usable(store: &Store) -> bool {
-    let secrets = DeviceSecrets::generate(&mut rand_core::OsRng);
+    let secrets = DeviceSecrets::generate(&mut crate::os::system_rng());
     let name = DeviceName::derived(&secrets.keys().signing);
     store.identity() == Ok(FIRST) && store.snapshot(secrets, name).is_ok()
 }
@@ -236,7 +236,7 @@ fn a_damaged_store_of_an_earlier_version_is_repaired_into_the_present_one() {
         let store = Store::open(&path, &KEY, &FIRST).unwrap();
         let left = history(&store).len();
         assert!(left + ROWS_PER_PAGE >= usize::from(MESSAGES), "{left}");
-        let secrets = DeviceSecrets::generate(&mut rand_core::OsRng);
+        let secrets = DeviceSecrets::generate(&mut crate::os::system_rng());
         let name = DeviceName::derived(&secrets.keys().signing);
         let group_name = store.snapshot(secrets, name).unwrap().group_name;
         assert_eq!(group_name.unwrap().text, "kept");

@@ -26,7 +26,7 @@ impl Fixture {
 
     fn add(&mut self, text: &str) -> u64 {
         let kind = AppMessageKind::Text(text.to_owned());
-        self.add_body(AppMessage::new(kind, &mut rand_core::OsRng).encode())
+        self.add_body(AppMessage::new(kind, &mut crate::os::system_rng()).encode())
     }
 
     fn add_body(&mut self, body: Vec<u8>) -> u64 {

@@ -10,7 +10,6 @@ mod slow_line;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::OsRng;
 use sealpost_protocol::channel::{
     ExpectPushHello, ExpectReceiveHello, Opener, PUSH_HELLO_BYTES, RECEIVE_FINISH_BYTES,
     RECEIVE_HELLO_BYTES, RecordBuffer, Sealer,
@@ -24,6 +23,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio::time::timeout;
 
+use crate::os::system_rng;
 use super::record::RecordReader;
 use super::*;
 use crate::net::timing::Timing;
@@ -71,7 +71,7 @@ pub(crate) struct FakeRelay {
 impl FakeRelay {
     pub(crate) async fn new() -> Self {
         Self {
-            key: NoiseSecret::generate(&mut OsRng),
+            key: NoiseSecret::generate(&mut system_rng()),
             receive: TcpListener::bind("127.0.0.1:0").await.unwrap(),
             push: TcpListener::bind("127.0.0.1:0").await.unwrap(),
         }
@@ -85,7 +85,7 @@ impl FakeRelay {
 
     /// This relay's host and ports, with a wrong key.
     pub(crate) fn address_with_another_key(&self) -> RelayAddress {
-        let key = NoiseSecret::generate(&mut OsRng).public();
+        let key = NoiseSecret::generate(&mut system_rng()).public();
         let address = self.address();
         RelayAddress::new(
             key,
@@ -99,7 +99,7 @@ impl FakeRelay {
     pub(crate) async fn accept_receive(&self) -> RelaySide {
         let mut raw = Raw::accept(&self.receive).await;
         let expect =
-            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut OsRng).unwrap();
+            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut system_rng()).unwrap();
         let hello = raw.hello(RECEIVE_HELLO_BYTES).await;
         let (expect, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();
@@ -112,7 +112,7 @@ impl FakeRelay {
     pub(crate) async fn accept_and_see_no_key(&self) {
         let mut raw = Raw::accept(&self.receive).await;
         let expect =
-            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut OsRng).unwrap();
+            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut system_rng()).unwrap();
         let hello = raw.hello(RECEIVE_HELLO_BYTES).await;
         let (_, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();
@@ -123,7 +123,7 @@ impl FakeRelay {
 
     pub(crate) async fn accept_push(&self) -> RelaySide {
         let mut raw = Raw::accept(&self.push).await;
-        let expect = ExpectPushHello::with_prefix(Prefix::SEALPOST, &self.key, &mut OsRng).unwrap();
+        let expect = ExpectPushHello::with_prefix(Prefix::SEALPOST, &self.key, &mut system_rng()).unwrap();
         let hello = raw.hello(PUSH_HELLO_BYTES).await;
         let (channel, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();

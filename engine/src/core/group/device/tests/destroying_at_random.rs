@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore, SeedableRng};
+use rand_core::{Rng, SeedableRng};
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::manifest::GroupId;
 use sealpost_testkit::tier::by_tier;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use rand_core::RngCore;
+use rand_core::{Rng};
 use sealpost_protocol::key::NoisePublic;
 
 use crate::core::group::step::{Effect, Push, PushOutcome};
@@ -117,7 +117,7 @@ impl Mail {
 
     /// Runs one random push or delivery of a device that isn't `away`. Returns whether there was
     /// one.
-    pub(super) fn move_one(&mut self, away: &BTreeSet<usize>, rng: &mut impl RngCore) -> bool {
+    pub(super) fn move_one(&mut self, away: &BTreeSet<usize>, rng: &mut impl Rng) -> bool {
         let pushes = self.in_flight.iter().enumerate();
         let pushes = pushes.filter(|(_, (of, _))| !away.contains(of));
         // The pushes of a batch reach the relay in order.

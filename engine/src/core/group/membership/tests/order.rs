@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore, SeedableRng};
+use rand_core::{Rng, SeedableRng};
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::manifest::{ManifestHash, SignedManifest};
 

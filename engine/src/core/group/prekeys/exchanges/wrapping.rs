@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use rand_core::CryptoRngCore;
+use rand_core::{CryptoRng};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::frame::Refusal;
@@ -37,7 +37,7 @@ impl Exchanges {
         copy: &Ready,
         envelope: Vec<u8>,
         wrapping: &mut Option<Wrapping>,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Option<Vec<u8>> {
         let Some(prekey) = self.prekey_for(cx, copy) else {
             return Some(envelope);
@@ -55,7 +55,7 @@ impl Exchanges {
         copy: &Ready,
         envelope: &[u8],
         now_ms: u64,
-        rng: &mut impl CryptoRngCore,
+        rng: &mut impl CryptoRng,
     ) -> Option<Vec<u8>> {
         if let Some(Split::Continued(rest)) = self.splits.get(copy) {
             return Some(rest.clone());

@@ -3,7 +3,6 @@
 //! This needs kept copies and their queries. The rules are in `docs/wire/clocks.md`.
 
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::conversation::Action;
 use sealpost_protocol::copy_control;
 use sealpost_protocol::copy_control::CopyControl;
@@ -124,14 +123,14 @@ impl Peers {
                 self.change(&to.signing, |peer| peer.clock.handle_probed(now_ms));
                 cx.outbox.probe_clock(&to.noise);
             }
-            if resends && !clock.is_ahead() && confirms_copies(cx, &to.signing) == Some(true) {
+            if resends && !clock.is_ahead() && cx.members.is_current(&to.signing) {
                 self.resend_undelivered(cx, to, now_ms, lookup);
             }
         }
     }
 
     /// Remembers a copy that this step has removed unconfirmed, and shows it as failed. That isn't
-    /// shown for a member that has announced nothing, because it may confirm no copy.
+    /// shown for a newcomer or a member that needs an update, because it may confirm no copy.
     pub(crate) fn note_undelivered(
         &mut self,
         cx: &mut Context,
@@ -139,12 +138,8 @@ impl Peers {
         now_ms: u64,
         lookup: &impl Lookup,
     ) {
-        let confirms = confirms_copies(cx, &copy.member);
-        if confirms == Some(false) {
-            return;
-        }
         let id = cx.identity.message_id(copy.sequence);
-        if confirms.is_some() && copy.was_on_relay {
+        if cx.members.is_current(&copy.member) && copy.was_on_relay {
             cx.save(Change::DeliveryChanged {
                 message: id,
                 member: copy.member.member_id(),
@@ -186,7 +181,7 @@ impl Peers {
         if cx.step.may_delete() {
             return;
         }
-        let sends_receipts = cx.members.has_feature(&to.signing, Capabilities::RECEIPTS);
+        let sends_receipts = cx.members.sends_receipts(&to.signing);
         let (last_counter, mut resent) = (self.last_counter(), 0);
         self.change(&to.signing, |peer| {
             while resent < RESENDS_AT_ONCE_MAX
@@ -236,9 +231,4 @@ impl Peers {
 fn announced_sequence(members: &Members, member: &SigningPublic) -> u64 {
     let announced = members.pin(member).and_then(|of| of.announcement.as_ref());
     announced.map_or(0, |(sequence, _)| *sequence)
-}
-
-/// Whether the member answers queries, if its announcement has arrived.
-fn confirms_copies(cx: &Context, member: &SigningPublic) -> Option<bool> {
-    cx.members.has_feature(member, Capabilities::SEVERAL_RELAYS)
 }

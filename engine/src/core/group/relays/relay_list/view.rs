@@ -116,9 +116,9 @@ impl Hosting {
 pub struct GroupRelays {
     /// The relays, in order of preference.
     pub relays: Vec<GroupRelay>,
-    /// The members that use only their configured relay.
+    /// The members that need an update.
     pub old_members: Vec<Member>,
-    /// The members that have announced nothing. After 30 days they count as old members instead.
+    /// The members that have announced nothing. After 30 days they need an update instead.
     pub unannounced_members: Vec<Member>,
 }
 

@@ -1,7 +1,7 @@
 //! How many bytes one deletion or expiry writes, including the idle maintenance that follows.
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 
 use super::*;
 

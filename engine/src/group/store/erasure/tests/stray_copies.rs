@@ -2,7 +2,7 @@
 //! that its history really leaves copies.
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 
 use super::*;
 

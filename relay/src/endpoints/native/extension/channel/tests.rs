@@ -2,12 +2,12 @@
 
 use std::sync::{Arc, Mutex};
 
-use rand_core::OsRng;
 use sealpost_protocol::channel::{ExpectPushHello, push_start};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::version::Prefix;
 use tokio::io::{AsyncWriteExt as _, duplex};
 
+use crate::os::system_rng;
 use super::*;
 use crate::config::FilesConfig;
 use crate::files::Buffer;
@@ -42,9 +42,9 @@ impl Rig {
     }
 
     fn halves(&self) -> (Incoming<'_>, Outgoing<'_>) {
-        let key = NoiseSecret::generate(&mut OsRng);
-        let (_, hello) = push_start(Prefix::Extension, &key.public(), &mut OsRng).unwrap();
-        let expect = ExpectPushHello::with_prefix(Prefix::Extension, &key, &mut OsRng).unwrap();
+        let key = NoiseSecret::generate(&mut system_rng());
+        let (_, hello) = push_start(Prefix::Extension, &key.public(), &mut system_rng()).unwrap();
+        let expect = ExpectPushHello::with_prefix(Prefix::Extension, &key, &mut system_rng()).unwrap();
         let (channel, _) = expect.handle_hello(&hello[2..]).unwrap();
         let (sealer, opener) = channel.split();
         let (stream, files, idle) = (&self.socket, &*self.files, IDLE);

@@ -22,7 +22,7 @@ mod wiretap;
 pub mod year;
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::SeedableRng as _;
+use rand_core::{SeedableRng as _};
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
 use self::judge::Theft;

@@ -2,7 +2,7 @@
 //! the generator gives that seed a different history.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::SeedableRng as _;
+use rand_core::{SeedableRng as _};
 use sealpost_engine::core::issue::DeliveryIssue;
 use sealpost_engine::core::status::Status;
 

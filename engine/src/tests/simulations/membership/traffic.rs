@@ -1,7 +1,7 @@
 //! What one admission into a quiet group costs: manifests pushed, and their bytes.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::SeedableRng;
+use rand_core::{SeedableRng};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::limit::GROUP_MEMBERS_MAX;
 

@@ -40,7 +40,7 @@ mod scripts;
 mod tokens;
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::SeedableRng as _;
+use rand_core::{SeedableRng as _};
 
 pub use self::mutation::Mutation;
 use self::plan::Plan;

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_engine::core::issue::{DeliveryIssue, Unreadable};
 use sealpost_engine::core::message::Message;
 use sealpost_engine::core::step::{Change, Effect, HandlerRun, Push, SessionId, Step};

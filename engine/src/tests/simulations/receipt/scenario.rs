@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::SeedableRng as _;
+use rand_core::{SeedableRng as _};
 use sealpost_engine::core::message::AppMessageId;
 use sealpost_engine::core::step::{Change, Push, Step};
 use sealpost_protocol::body::{Body, BodyKind};

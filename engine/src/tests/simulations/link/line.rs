@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
+use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_engine::core::link::{
     Answer, Done, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders,
 };

@@ -1,7 +1,7 @@
 //! Derives from a seed which faults may occur in its history.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::RngCore;
+use rand_core::{Rng};
 
 use crate::simulations::world::relay::RelayPlan;
 

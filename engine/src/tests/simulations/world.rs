@@ -32,7 +32,7 @@ use std::ops::{Deref, DerefMut};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::RngCore as _;
+use rand_core::{Rng as _};
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::NoisePublic;
 

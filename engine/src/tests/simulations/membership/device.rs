@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::SeedableRng as _;
+use rand_core::{SeedableRng as _};
 use sealpost_engine::core::membership::is_anchor;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, SigningPublic, SigningSecret};
 use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
