@@ -12,7 +12,9 @@ run install check test test-full test-repeat test-windows compat package package
 
 # A program of tests/src/bin. Those that start the relay or the client build them first.
 TOOL = cargo run --quiet --features sealpost-tests/tools --bin
-SIMULATION = cargo run --quiet --config .cargo/optimised.toml --features sealpost-tests/tools --bin
+# A long run of engine/src/tests/simulations/search.
+SIMULATION = SEALPOST_SECONDS=$(SECONDS) SEALPOST_ONLY="$(ONLY)" SEALPOST_SEED=$(SEED) SEALPOST_FIRST=$(FIRST) \
+	cargo test --quiet --lib -- --ignored
 
 ##@ Use
 .PHONY: run install uninstall demo cluster
@@ -68,13 +70,13 @@ model: setup ## real clients against the model of who may hold which text, for S
 	@SEALPOST_DISCOVERY=off SEALPOST_MODEL_SECONDS=$(SECONDS) SEALPOST_SEED=$(or $(SEED),1) cargo test --quiet --test model -- --nocapture --include-ignored $(or $(ONLY),audience)
 
 sim: setup ## simulated histories for SECONDS seconds (SECONDS=600); ONLY=delivery, relays, year, transfers or receipts; SEED= one history
-	@$(SIMULATION) sim -- --seconds $(SECONDS) $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED))
+	@$(SIMULATION) simulations::search::groups
 
 sim-membership: setup ## stress of membership for SECONDS seconds; ONLY=s4 one scenario, SEED=s4-17 one history
-	@$(SIMULATION) sim-membership -- --seconds $(SECONDS) --only "$(ONLY)" --seed "$(SEED)"
+	@$(SIMULATION) simulations::search::membership
 
 sim-link: setup ## faults of links, HISTORIES=4000 for each combination of faults; FIRST= begins at another seed
-	@$(SIMULATION) sim-link -- --histories $(HISTORIES) --first $(or $(FIRST),1)
+	@SEALPOST_HISTORIES=$(HISTORIES) $(SIMULATION) simulations::search::links
 
 soak: setup ## load and SIGKILL for SECONDS=60, nothing may be lost; SEED= repeats a plan
 	@SECONDS=$(SECONDS) SEED=$(SEED) $(TOOL) soak

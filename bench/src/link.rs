@@ -20,15 +20,15 @@ mod watching;
 use std::io::Write as _;
 use std::time::{Duration, Instant};
 
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use tokio::task::JoinSet;
 
-use crate::system_rng;
 use self::etcd::Etcd;
 use self::relay::Relay;
 use crate::figures::{Cell, column, ratio, spread};
 use crate::knobs::Knobs;
 use crate::queue::process::Start;
+use crate::system_rng;
 
 /// Payloads of 300 B and 60 KiB, as the envelopes that carry them: padded to 256, and 50 more.
 const SIZES: [(&str, usize); 2] = [("300 B", 562), ("60 KiB", 61_746)];

@@ -45,9 +45,13 @@ impl Session {
     /// Opens a receive session as `device`.
     pub async fn to_receive(relay: &Relay, device: &NoiseSecret) -> Self {
         let mut stream = connect(relay.ports().receive).await;
-        let (state, hello) =
-            channel::receive_start(Prefix::SEALPOST, device, &relay.public_key(), &mut system_rng())
-                .unwrap();
+        let (state, hello) = channel::receive_start(
+            Prefix::SEALPOST,
+            device,
+            &relay.public_key(),
+            &mut system_rng(),
+        )
+        .unwrap();
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await.unwrap();
         let mut buffer = RecordBuffer::new();

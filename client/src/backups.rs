@@ -9,17 +9,15 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use sealpost_engine::system_rng;
 use sealpost_engine::backup::{
     self, BackupError, BackupWriter, Contents, Progress, Restored, Written, portable_settings,
 };
-use sealpost_engine::core::history::PAGE_ROWS_MAX;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::export::{Export, Scratch, write_text};
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::group::{Engine, PAGE_ROWS_MAX};
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
+use sealpost_engine::system_rng;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
 use zeroize::Zeroizing;
@@ -73,7 +71,7 @@ impl OpenedExport {
         let found = match self {
             Self::Live(groups, group) => {
                 let engine = groups.engine(group)?;
-                AddressedMessages(&engine).participants(positions).await?
+                engine.participants(positions).await?
             }
             Self::Copy(copy) => lock(copy).0.participants(positions)?,
         };
@@ -193,8 +191,9 @@ impl Backups {
     ) -> Result<RestoredBackup, Error> {
         let passphrase = Zeroizing::new(passphrase.to_owned());
         let restored = self.run_restore(move |profile, keys, progress| {
-            let restore =
-                |form: &str| backup::restore(profile, keys, &path, form, progress, &mut system_rng());
+            let restore = |form: &str| {
+                backup::restore(profile, keys, &path, form, progress, &mut system_rng())
+            };
             passphrase::try_forms(&passphrase, BackupError::WrongPassphrase, restore)
         });
         restored.await

@@ -1,7 +1,7 @@
 //! Short wormhole codes that a user dictates or types to transfer an invitation, a text or files.
 //!
 //! This module tracks the running exchanges and their relays, and the engine implements the
-//! protocol ([`sealpost_engine::core::hand_over`]). Codes are never stored. If the program exits
+//! protocol ([`sealpost_engine::wormhole::hand_over`]). Codes are never stored. If the program exits
 //! during an exchange, the next start reports that the code was lost.
 //!
 //! Invariants:
@@ -25,8 +25,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
-use sealpost_engine::core::hand_over::{Parcel, Stage};
 use sealpost_engine::transfer::by_code::{Exchange, FileStage, Server, Status};
+use sealpost_engine::wormhole::hand_over::{Parcel, Stage};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use zeroize::Zeroizing;
@@ -39,8 +39,8 @@ use crate::relay::{EmbeddedRelay, web_url};
 use crate::runtime::lock;
 use crate::view::LostCode;
 
-pub use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
 pub use sealpost_engine::transfer::by_code::Server as CodeServer;
+pub use sealpost_engine::wormhole::CODE_LIFE_MS;
 
 pub use self::exchange::{CodeExchange, CodeProgress, CodeRequest};
 pub use self::link::read_code_link;

@@ -8,9 +8,9 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
-use sealpost_engine::internal::tasks::Tasks;
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
+use sealpost_engine::tasks::Tasks;
 use sealpost_engine::transfer::Spool;
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -39,11 +39,10 @@ mod view;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
-use sealpost_engine::core::diagnosis::ClockWitnesses;
-use sealpost_engine::core::message::AppMessageId;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::discovery::Finder;
-use sealpost_engine::group::{Engine, OpenError};
+use sealpost_engine::doctor::ClockWitnesses;
+use sealpost_engine::group::{AppMessageId, Engine, OpenError};
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::invitation::extract_link;

@@ -64,7 +64,7 @@ pub mod view;
 pub mod window;
 mod wormholes;
 
-pub use sealpost_engine::core::timing::PAIRING_WINDOW_MS;
+pub use sealpost_engine::group::PAIRING_WINDOW_MS;
 pub use sealpost_engine::net::authority;
 pub use sealpost_engine::{settle_cipher, utc};
 

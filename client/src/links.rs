@@ -3,12 +3,11 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::core::link::pairing::PairingPhase;
-use sealpost_engine::internal::tasks::{Settled, idle};
 use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, LinkTrouble,
-    Links, LinksError, LinksOptions, PairingOptions, RelayUrl, SentRow,
+    Links, LinksError, LinksOptions, PairingOptions, PairingPhase, RelayUrl, SentRow,
 };
+use sealpost_engine::tasks::{Settled, idle};
 use sealpost_protocol::link::code::PairingCode;
 use sealpost_protocol::link::key::Role;
 use sealpost_protocol::link::payload::PayloadId;

@@ -14,7 +14,7 @@ pub mod words;
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::history::StoredMessage;
+use sealpost_engine::group::StoredMessage;
 use sealpost_protocol::transfer::FileOffer;
 
 use crate::view::NotificationPrivacy;

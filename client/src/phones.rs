@@ -2,7 +2,7 @@
 //!
 //! This module manages the phones' links, setting and port, the pairing in progress, and which
 //! groups each phone sees. The rules of links and pairing are in [`sealpost_engine::link`], and
-//! [`sealpost_engine::core::phone_feed`] decides what a phone is sent. Phones use the relay on this
+//! [`sealpost_engine::link::phone_feed`] decides what a phone is sent. Phones use the relay on this
 //! computer, or a [server](routes).
 //!
 //! Invariants:
@@ -31,7 +31,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
 use pairing::{Pairing, SwitchedOn};
-use sealpost_engine::core::phone_feed::Sharing;
+use sealpost_engine::link::phone_feed::Sharing;
 use sealpost_engine::link::{LinkInfo, LinkName, LinkState, Links};
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::message_id::MessageId;

@@ -18,11 +18,11 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
-use sealpost_engine::system_rng;
 use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net::authority;
 use sealpost_engine::profile::Profile;
+use sealpost_engine::system_rng;
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::transfer::TransferId;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::wormhole::{
-    WormholeInfo, WormholeName, WormholeState, Wormholes, WormholesError, WormholesOptions,
+    CODE_LIFE_MS, WormholeInfo, WormholeName, WormholeState, Wormholes, WormholesError,
+    WormholesOptions,
 };
 use sealpost_protocol::wormhole::WormholeCode;
 use zeroize::Zeroizing;

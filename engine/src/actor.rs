@@ -5,7 +5,7 @@
 pub(crate) mod channel;
 pub(crate) mod handle;
 pub(crate) mod listeners;
-pub mod subscription;
+pub(crate) mod subscription;
 mod thread;
 
 pub(crate) use self::handle::{ActorRef, Control, timeout_until};

@@ -36,7 +36,8 @@ pub use self::make::{BackupWriter, Contents, MissingTransfer, Written};
 pub(crate) use self::place::{Place, Unfinished};
 pub(crate) use self::restore::restore_plaintext;
 pub use self::restore::{Restored, clear_unfinished, restore, restore_stream};
-pub use self::seal::{FORMAT, HEAD_BYTES};
+pub(crate) use self::seal::FORMAT;
+pub use self::seal::HEAD_BYTES;
 pub use crate::profile::settings::{ShellSettings, portable_settings};
 
 /// The most groups of a backup. A file with more of them, each a database, isn't read on.

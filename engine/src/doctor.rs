@@ -37,9 +37,10 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
-use crate::os::system_rng;
 use self::ports::{PortsProbe, Target};
 use self::web::WebProbe;
+pub use crate::core::discovery::diagnosis::ClockWitnesses;
+pub use crate::core::discovery::diagnosis::remedy::firewall_remedies;
 pub use crate::core::discovery::diagnosis::{
     Cause, ClockOf, Door, Mend, MendedAt, Program, RelayStep, RelayStepFailure, System,
 };
@@ -57,6 +58,7 @@ use crate::net::session::handshake::{Greeted, Open, Peer, greet, open_push};
 use crate::net::timing::Timing;
 use crate::net::with_allowance;
 use crate::os::clock::{Clock, SystemClock};
+use crate::os::system_rng;
 
 impl From<SessionFault> for RelayStepFailure {
     fn from(fault: SessionFault) -> Self {

@@ -8,12 +8,12 @@ use std::fs;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-use rand_core::{CryptoRng};
-use sealpost_protocol::internal::addressing::Addressing;
+use rand_core::CryptoRng;
+use sealpost_protocol::addressing::Addressing;
 
-use crate::os::system_rng;
 use crate::backup::{BackupError, Place, Progress, Unfinished};
 use crate::core::group::conversation::addressed::Addressed;
+use crate::os::system_rng;
 
 use crate::core::group::history::{Details, PAGE_ROWS_MAX, StoredMessage};
 use crate::core::group::members::roster::{MemberChange, MemberChangeKind};

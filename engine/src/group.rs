@@ -9,6 +9,30 @@ mod notices;
 pub(crate) mod store;
 
 pub use self::actor::open::{OpenError, OpenOptions};
+pub use self::handle::backlog::MemberBacklog;
 pub use self::handle::{Engine, EngineBuilder, LeavingWarning, Versions, versions};
 pub use crate::actor::BoxFuture;
+pub use crate::core::group::contact::MemberIssue;
+pub use crate::core::group::conversation::Options;
+pub use crate::core::group::conversation::addressed::Addressed;
+pub use crate::core::group::conversation::{ConversationError, ConversationEvent, Receipts};
+pub use crate::core::group::history::Receipt;
+pub use crate::core::group::history::{
+    Content, DRAFT_BYTES_MAX, Delivery, Details, NoteKind, PAGE_ROWS_MAX, Progress, Reaction,
+    SearchHit, StoredIssue, StoredMessage, StoredNote, UnreadFromPhones,
+};
 pub use crate::core::group::history::{IssueSummary, RepeatedIssue};
+pub use crate::core::group::members::roster::{MemberChange, MemberChangeKind};
+pub use crate::core::group::membership::Cohesion;
+pub use crate::core::group::membership::change::Attribution;
+pub use crate::core::group::message::Message;
+pub use crate::core::group::message::{AppMessageId, DeliveryState};
+pub use crate::core::group::relays::relay_access::RelayState;
+pub use crate::core::group::relays::relay_access::WaitingCopies;
+pub use crate::core::group::relays::relay_list::{
+    AddedServers, GroupRelay, GroupRelays, Hosting, ListedState, RelayKind, RelayListError,
+    RemovalImpact,
+};
+pub use crate::core::group::sessions::catch_up::InboxState;
+pub use crate::core::group::step::MembershipNote;
+pub use crate::core::timing::{BACKOFF_MAX_MS, LEAVING_WARNING_MS, PAIRING_WINDOW_MS};

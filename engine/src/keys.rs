@@ -20,7 +20,7 @@ pub(crate) mod passphrase;
 
 use std::io;
 
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use zeroize::Zeroizing;
 
 use crate::os::system_rng;

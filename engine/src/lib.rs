@@ -72,43 +72,19 @@ pub mod link;
 pub mod net;
 mod os;
 pub mod profile;
+#[cfg(test)]
+mod tests;
 pub mod transfer;
 pub mod wormhole;
 
 pub use self::actor::BoxFuture;
+pub use self::actor::listeners::Events;
 pub use self::actor::subscription::Subscription;
-pub use self::core::prekeys::Protection;
+pub use self::core::error::{EngineError, StorageFault};
+pub use self::core::group::prekeys::Protection;
 pub use self::db::encrypted::settle_cipher;
 pub use self::doctor::test_relay;
 pub use self::group::{Engine, EngineBuilder, OpenError, OpenOptions, Versions, versions};
 pub use self::net::probe::{probe_relay, probe_web_url};
 pub use self::net::relay_info::{RelayInfoError, relay_info};
-pub use self::os::{clock, system_rng, utc};
-
-/// Items that only Sealpost's own crates use. They are outside the promise of compatibility and can
-/// change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::core::discovery::diagnosis::remedy::firewall_remedies;
-    pub use crate::core::group::conversation::addressed::Addressed;
-    pub use crate::core::transfer::drive_folders::MissingDrive;
-    pub use crate::core::transfer::duplicates::CopyCursor;
-    pub use crate::group::handle::addressed::AddressedMessages;
-    pub use crate::group::handle::backlog::MemberBacklog;
-    pub use crate::net::posting::post_with_answer;
-    pub use crate::net::timing::DRIVE_TIMEOUT;
-    pub use crate::os::drive::{MountPoint, free_bytes, is_on_same_drive};
-    pub use crate::os::drive_call::run as run_on_drive;
-    pub use crate::os::tasks;
-    pub use crate::profile::names::NameIndex;
-    pub use crate::transfer::backlog::FinishedUpload;
-    pub use crate::transfer::caller::{CallerSave, ForCaller, Packed};
-    pub use crate::transfer::duplicates::{CopyPass, Duplicate, VerifiedDuplicate};
-    pub use crate::transfer::sending::SealedFiles;
-    pub use crate::wormhole::lookup::has_sender;
-}
-
-// The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.
-pub use self::actor::subscription;
-pub use self::core::{history, namespace};
-pub use self::{doctor as relay_test, group as engine};
+pub use self::os::{clock, drive, system_rng, tasks, utc};

@@ -30,4 +30,11 @@ pub use transport::{LinkAddress, LinkTransport, WatchSink};
 
 pub use crate::core::discovery::relay_url::{RelayUrl, RelayUrlError};
 pub use crate::core::link::LinkName;
+pub use crate::core::link::pairing::{PairingFailure, PairingPhase};
+pub use crate::core::link::phone_feed;
+pub use crate::core::link::timing::{ACK_DELAY_MS, OUTBOX_ROWS_MAX, WATCH_SILENCE_MS};
+pub use crate::core::link::{
+    Answer, Done, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders, RowFailure,
+    WatchClose, WatchEvent,
+};
 pub use crate::net::LinkFailure;

@@ -3,11 +3,11 @@
 /// Implements generation, conversion from and to bytes, and a `Debug` that hides them, for a type
 /// `struct Name([u8; 16])`.
 macro_rules! random_id {
-    ($name:ident) => {
+    ($visibility:vis $name:ident) => {
         impl $name {
             /// Generates a new one.
             #[must_use]
-            pub fn generate(rng: &mut impl CryptoRng) -> Self {
+            $visibility fn generate(rng: &mut impl CryptoRng) -> Self {
                 let mut bytes = [0; 16];
                 rng.fill_bytes(&mut bytes);
                 Self(bytes)
@@ -15,13 +15,13 @@ macro_rules! random_id {
 
             /// Wraps stored bytes.
             #[must_use]
-            pub const fn from_bytes(bytes: [u8; 16]) -> Self {
+            $visibility const fn from_bytes(bytes: [u8; 16]) -> Self {
                 Self(bytes)
             }
 
             /// The raw bytes.
             #[must_use]
-            pub const fn as_bytes(&self) -> &[u8; 16] {
+            $visibility const fn as_bytes(&self) -> &[u8; 16] {
                 &self.0
             }
         }

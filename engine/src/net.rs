@@ -48,7 +48,7 @@ pub use self::failure::LinkFailure;
 pub use self::front_end::{FrontEndFault, check_front_end};
 pub use self::path::{PathFault, path_fault, uses_websocket, web_url};
 pub(crate) use self::path::{Transport, note_response, note_transport, preferred_transport};
-pub use self::posting::{Posted, post};
+pub use self::posting::{Posted, post, post_with_answer};
 pub use self::proxy::{
     InvalidProxy, Proxy, ProxyInUse, authority, is_proxied, proxy_in_use, set_proxy,
 };

@@ -1,7 +1,7 @@
 //! Small wrappers around the operating system's clock, tasks, files, drives and locks.
 
 pub mod clock;
-pub(crate) mod drive;
+pub mod drive;
 pub(crate) mod drive_call;
 pub(crate) mod durable_file;
 pub(crate) mod fsync;
@@ -10,7 +10,10 @@ pub(crate) mod mutex;
 pub mod tasks;
 pub mod utc;
 
+pub(crate) type SystemRng = rand_core::UnwrapErr<getrandom::SysRng>;
+
 /// Returns the operating system's generator of random numbers, which panics if the system fails.
-pub const fn system_rng() -> impl rand_core::CryptoRng {
+#[must_use]
+pub const fn system_rng() -> SystemRng {
     rand_core::UnwrapErr(getrandom::SysRng)
 }

@@ -21,14 +21,15 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
 
-use crate::os::system_rng;
+pub use self::names::NameIndex;
 use crate::core::error::StorageFault;
 use crate::core::namespace::Namespace;
 pub use crate::core::profile_id::ProfileId;
 use crate::db;
+use crate::os::system_rng;
 use crate::os::{durable_file, mutex};
 
 /// The format of `profile.json` that this version writes.
@@ -330,10 +331,7 @@ impl Profile {
     /// # Errors
     ///
     /// [`ProfileError::NotWritable`].
-    pub fn new_namespace(
-        &self,
-        rng: &mut impl CryptoRng,
-    ) -> Result<Namespace, ProfileError> {
+    pub fn new_namespace(&self, rng: &mut impl CryptoRng) -> Result<Namespace, ProfileError> {
         let mut place = 0;
         self.change(|record| {
             record.groups_made = record.groups_made.saturating_add(1);

@@ -22,6 +22,11 @@ mod store;
 pub(crate) mod transit;
 mod wormholes;
 
+pub use self::lookup::has_sender;
+pub use crate::core::wormhole::hand_over;
+pub use crate::core::wormhole::machine::SendError;
+pub use crate::core::wormhole::timing::CODE_LIFE_MS;
+pub use crate::core::wormhole::{Start, WormholeEnd, WormholeEvent, WormholeTrouble};
 pub use course::Standing;
 pub use error::{WormholesError, WormholesOpenError};
 pub use event::{WormholesEvent, WormholesEvents};

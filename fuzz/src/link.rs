@@ -2,7 +2,7 @@
 //! other device, and a scanned pairing code (`docs/wire/link.md`, `docs/wire/link-keys.md`).
 
 use rand_chacha::ChaCha12Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::limit::{LINK_ENVELOPE_VERSION, LINK_EPOCH_BLOCK, LINK_PAYLOAD_BYTES_MAX};
 use sealpost_protocol::link::code::PairingCode;
 use sealpost_protocol::link::envelope::{epoch, open, open_forward, seal};

@@ -3,7 +3,7 @@
 use hyper::Uri;
 use hyper::header::HeaderValue;
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::link::feed::{NotificationRequest, PushSettings, TextPart, TextRequest};
 use sealpost_protocol::web_push::{Notification, NtfyTopic, Post, PushHosts, Subscription};
 use serde_json::Value;

@@ -1,7 +1,7 @@
 //! Keys and randomness that are the same in every run.
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::key::NoiseSecret;
 
 /// The random numbers of one side of a handshake.

@@ -5,7 +5,7 @@
 //! objects, and keep its mailboxes within their limits.
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_relay::wormhole::MemoryServer;
 use serde_json::Value;
 

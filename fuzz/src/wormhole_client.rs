@@ -5,7 +5,7 @@
 //! stay within the limits and be readable by a server.
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::limit::{WORMHOLE_SEQNUM_MAX, WORMHOLE_STRING_BYTES_MAX};
 use sealpost_protocol::wormhole::body::{self, Invite, Transfer};
 use sealpost_protocol::wormhole::frame::{

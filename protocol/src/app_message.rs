@@ -21,7 +21,7 @@ use core::fmt;
 
 use prost::Message as _;
 use prost::encoding::{DecodeContext, WireType, decode_key, encode_key, encode_varint, skip_field};
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use thiserror::Error;
 
 use crate::limit::APP_MESSAGE_ID_BYTES;

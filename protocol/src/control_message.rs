@@ -6,7 +6,7 @@
 use core::fmt;
 
 use prost::Message as _;
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sha2::{Digest as _, Sha256};
 
 use crate::access::MemberToken;
@@ -297,13 +297,13 @@ impl Capabilities {
 
     /// The member supports [replies, reactions, edits, deletions and timers](crate::conversation),
     /// and can import earlier messages from the device that admitted it.
-    pub const CONVERSATION: u64 = 1 << 2;
+    pub(crate) const CONVERSATION: u64 = 1 << 2;
 
     /// The member sends delivery receipts. Its user can switch that off.
     pub const RECEIPTS: u64 = 1 << 3;
 
     /// The member understands [file notices](crate::conversation::FileNotice).
-    pub const FILE_NOTICES: u64 = 1 << 4;
+    pub(crate) const FILE_NOTICES: u64 = 1 << 4;
 
     /// The member uses [all relays of its group](crate::relay_statement).
     pub const SEVERAL_RELAYS: u64 = 1 << 5;
@@ -459,9 +459,9 @@ struct WireDeviceInfo {
 #[cfg(test)]
 mod tests {
 
-    use crate::vectors::system_rng;
     use super::*;
     use crate::app_message::{AppMessage, AppMessageKind};
+    use crate::vectors::system_rng;
 
     fn refusal() -> ControlMessage {
         let secret = PairingSecret::from_bytes([0xbb; 32]);

@@ -13,7 +13,7 @@ use core::fmt;
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use thiserror::Error;
 use zeroize::Zeroizing;
 
@@ -95,10 +95,7 @@ impl fmt::Debug for Sealing<'_> {
 /// # Errors
 ///
 /// Fails if a field exceeds its limit, or if the recipient's key is a low-order point.
-pub fn seal(
-    sealing: &Sealing<'_>,
-    rng: &mut impl CryptoRng,
-) -> Result<Vec<u8>, SealError> {
+pub fn seal(sealing: &Sealing<'_>, rng: &mut impl CryptoRng) -> Result<Vec<u8>, SealError> {
     sealing.check()?;
     seal_with(sealing, &NoiseSecret::generate(rng))
 }

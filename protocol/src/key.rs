@@ -4,7 +4,7 @@
 //! compared in constant time. The `Debug` output of every key is redacted.
 
 use ed25519_dalek::{Signer as _, SigningKey, VerifyingKey};
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use x25519_dalek::{PublicKey, StaticSecret};
 use zeroize::Zeroizing;
 
@@ -144,7 +144,7 @@ impl SigningPublic {
     /// Returns whether the key must be rejected: it isn't the canonical encoding of a curve point,
     /// or it has low order, which would let anyone forge signatures.
     #[must_use]
-    pub fn is_weak(&self) -> bool {
+    pub(crate) fn is_weak(&self) -> bool {
         self.verifying_key().is_none_or(|key| key.is_weak())
     }
 
@@ -231,7 +231,7 @@ pub struct DeviceKeys {
 impl DeviceKeys {
     /// Returns whether either key is invalid or has low order.
     #[must_use]
-    pub fn are_weak(&self) -> bool {
+    pub(crate) fn are_weak(&self) -> bool {
         self.noise.is_low_order() || self.signing.is_weak()
     }
 

@@ -86,6 +86,7 @@ mod word_list;
 
 pub mod access;
 pub mod address;
+pub mod addressing;
 pub mod announcement;
 pub mod app_message;
 pub mod body;
@@ -97,8 +98,6 @@ pub mod envelope;
 pub mod extension;
 pub mod frame;
 pub mod interface;
-#[doc(hidden)]
-pub mod internal;
 pub mod invitation;
 pub mod key;
 pub mod label;
@@ -110,6 +109,8 @@ pub mod name;
 pub mod pair;
 pub mod pairing_words;
 pub mod relay_statement;
+pub mod repair;
+pub mod signed_record;
 pub mod token;
 pub mod transfer;
 pub mod version;

@@ -40,7 +40,7 @@ pub const BODY_BYTES_MAX: usize = 61_440;
 pub const BODY_BYTES_LIMIT_MIN: usize = 8_192;
 
 /// The maximum size of a Noise message, which follows from its two-byte length prefix.
-pub const NOISE_MESSAGE_BYTES_MAX: usize = 65_535;
+pub(crate) const NOISE_MESSAGE_BYTES_MAX: usize = 65_535;
 
 /// The size of the authentication tag that ends every Noise and envelope ciphertext.
 pub const TAG_BYTES: usize = 16;
@@ -67,19 +67,19 @@ pub const HASH_BYTES: usize = 32;
 pub const SIGNATURE_BYTES: usize = 64;
 
 /// The size of a public prekey: an ML-KEM-768 key, followed by an X25519 key.
-pub const PREKEY_BYTES: usize = 1_216;
+pub(crate) const PREKEY_BYTES: usize = 1_216;
 
 /// The size of an X-Wing ciphertext, which RFC 9180 calls `enc`.
-pub const KEM_CIPHERTEXT_BYTES: usize = 1_120;
+pub(crate) const KEM_CIPHERTEXT_BYTES: usize = 1_120;
 
 /// The size of a sealed content key: the X-Wing ciphertext, the encrypted key and its tag.
-pub const SEALED_KEY_BYTES: usize = KEM_CIPHERTEXT_BYTES + KEY_BYTES + TAG_BYTES;
+pub(crate) const SEALED_KEY_BYTES: usize = KEM_CIPHERTEXT_BYTES + KEY_BYTES + TAG_BYTES;
 
 /// The size of the hint that names a wrapper's prekey.
 pub const WRAPPER_HINT_BYTES: usize = 16;
 
 /// The maximum number of parent hashes in an envelope. The field is reserved and always sent empty.
-pub const PARENTS_MAX: usize = 8;
+pub(crate) const PARENTS_MAX: usize = 8;
 
 /// The maximum number of members in a group, including this device.
 pub const GROUP_MEMBERS_MAX: usize = 32;
@@ -123,7 +123,7 @@ pub const MALFORMED_FRAMES_MAX: u32 = 16;
 pub const APP_MESSAGE_ID_BYTES: usize = 16;
 
 /// The maximum number of paired phones that a member lists in its `DeviceInfo` message.
-pub const DEVICE_INFO_PHONES_MAX: usize = 32;
+pub(crate) const DEVICE_INFO_PHONES_MAX: usize = 32;
 
 /// The maximum number of members whose relays serve a group at a time.
 pub const GROUP_HOSTS_MAX: usize = 4;
@@ -138,13 +138,13 @@ pub const RELAY_STATEMENT_ENTRIES_MAX: usize = 2 * GROUP_SERVERS_MAX;
 pub const HOST_ADDRESSES_MAX: usize = 8;
 
 /// The maximum number of ports that a host states besides those for messages.
-pub const HOST_WEB_PORTS_MAX: usize = 2;
+pub(crate) const HOST_WEB_PORTS_MAX: usize = 2;
 
 /// The maximum size of a message's text: the body limit minus the id and the protobuf headers.
 pub const TEXT_BYTES_MAX: usize = BODY_BYTES_MAX - (2 + APP_MESSAGE_ID_BYTES) - (1 + 3);
 
 /// The longest reaction. The longest emoji of Unicode 16 has 35 bytes.
-pub const REACTION_BYTES_MAX: usize = 64;
+pub(crate) const REACTION_BYTES_MAX: usize = 64;
 
 /// The shortest lifetime of a disappearing message, in seconds.
 pub const LIFETIME_S_MIN: u32 = 5;
@@ -159,7 +159,7 @@ pub const RECEIPT_RANGES_MAX: usize = 128;
 pub const QUERY_SEQUENCES_MAX: usize = 256;
 
 /// The maximum number of messages that one `HistoryNotice` lists.
-pub const HISTORY_NOTICE_MESSAGES_MAX: usize = 1_000;
+pub(crate) const HISTORY_NOTICE_MESSAGES_MAX: usize = 1_000;
 
 /// The maximum number of earlier messages that are shared with a newly admitted device.
 pub const HISTORY_MESSAGES_MAX: u32 = 1_000_000;
@@ -168,16 +168,16 @@ pub const HISTORY_MESSAGES_MAX: u32 = 1_000_000;
 pub const LINK_ENVELOPE_VERSION: u8 = 1;
 
 /// The version of a link's envelopes after epoch 0.
-pub const LINK_EPOCH_ENVELOPE_VERSION: u8 = 2;
+pub(crate) const LINK_EPOCH_ENVELOPE_VERSION: u8 = 2;
 
 /// The number of link epochs that derive from one seed.
 pub const LINK_EPOCH_BLOCK: u32 = 1_024;
 
 /// The most epochs that a link's key moves forward at once.
-pub const LINK_EPOCH_JUMP_MAX: u32 = 1 << 20;
+pub(crate) const LINK_EPOCH_JUMP_MAX: u32 = 1 << 20;
 
 /// Bytes of a link's id, of a mailbox's id and of a payload's id.
-pub const LINK_ID_BYTES: usize = 16;
+pub(crate) const LINK_ID_BYTES: usize = 16;
 
 /// The number of envelopes that a relay stores for each direction of a link's mailbox.
 pub const LINK_SLOTS: usize = 64;
@@ -186,7 +186,7 @@ pub const LINK_SLOTS: usize = 64;
 pub const LINK_PAGE_ENVELOPES_MAX: usize = 16;
 
 /// A link's payload is padded to a multiple of this.
-pub const LINK_PADDING_BYTES: usize = 256;
+pub(crate) const LINK_PADDING_BYTES: usize = 256;
 
 /// The minimum size of a link envelope: one padding block, plus 50 bytes of header and tag.
 pub const LINK_ENVELOPE_BYTES_MIN: usize = LINK_PADDING_BYTES + 50;
@@ -198,7 +198,7 @@ pub const LINK_ENVELOPE_BYTES_MAX: usize = 65_536;
 pub const LINK_PAYLOAD_BYTES_MAX: usize = 255 * LINK_PADDING_BYTES - 1;
 
 /// The maximum size of the JSON header in a link payload.
-pub const LINK_HEADER_BYTES_MAX: usize = 2_048;
+pub(crate) const LINK_HEADER_BYTES_MAX: usize = 2_048;
 
 /// The maximum size of the body in a link payload. It leaves room for the largest header.
 pub const LINK_BODY_BYTES_MAX: usize = BODY_BYTES_MAX;
@@ -216,7 +216,7 @@ pub const LINK_LAST_MAX: u64 = 1 << 52;
 pub const LINK_JUMP_MAX: u64 = 1 << 24;
 
 /// The longest name in a pairing code, in characters.
-pub const LINK_CODE_NAME_CHARS_MAX: usize = 24;
+pub(crate) const LINK_CODE_NAME_CHARS_MAX: usize = 24;
 
 /// The maximum size of a frame exchanged with a Magic Wormhole mailbox server.
 pub const WORMHOLE_FRAME_BYTES_MAX: usize = 4 << 20;
@@ -225,19 +225,19 @@ pub const WORMHOLE_FRAME_BYTES_MAX: usize = 4 << 20;
 pub const WORMHOLE_STRING_BYTES_MAX: usize = 256;
 
 /// The maximum number of digits in a nameplate, the number at the start of a wormhole code.
-pub const WORMHOLE_NAMEPLATE_DIGITS_MAX: usize = 40;
+pub(crate) const WORMHOLE_NAMEPLATE_DIGITS_MAX: usize = 40;
 
 /// The maximum sequence number of a wormhole message: JavaScript's `Number.MAX_SAFE_INTEGER`.
 pub const WORMHOLE_SEQNUM_MAX: u64 = (1 << 53) - 1;
 
 /// The size of the random nonce that precedes an encrypted wormhole message.
-pub const WORMHOLE_NONCE_BYTES: usize = 24;
+pub(crate) const WORMHOLE_NONCE_BYTES: usize = 24;
 
 /// The number of words in a wormhole code, whether it pairs two devices or transfers a text.
-pub const WORMHOLE_CODE_WORDS: usize = 3;
+pub(crate) const WORMHOLE_CODE_WORDS: usize = 3;
 
 /// The maximum size of the name in a wormhole's offer of a file or a folder.
-pub const WORMHOLE_OFFER_NAME_BYTES_MAX: usize = 4_096;
+pub(crate) const WORMHOLE_OFFER_NAME_BYTES_MAX: usize = 4_096;
 
 /// The maximum number of direct hints that are read. wormhole-rs sends two for each address.
 pub const TRANSIT_DIRECT_HINTS_MAX: usize = 32;
@@ -246,16 +246,16 @@ pub const TRANSIT_DIRECT_HINTS_MAX: usize = 32;
 pub const TRANSIT_RELAY_HINTS_MAX: usize = 4;
 
 /// The maximum plaintext of a received transit record. Other clients send 16 KiB.
-pub const TRANSIT_RECORD_BYTES_MAX: usize = 1 << 20;
+pub(crate) const TRANSIT_RECORD_BYTES_MAX: usize = 1 << 20;
 
 /// The size of an encrypted chunk of a file transfer. Only the last chunk may be shorter.
 pub const CHUNK_BYTES: usize = 1 << 20;
 
 /// The size of the random salt at the start of an encrypted chunk.
-pub const CHUNK_SALT_BYTES: usize = 16;
+pub(crate) const CHUNK_SALT_BYTES: usize = 16;
 
 /// The size that encryption adds to a chunk: the salt, the authentication tag and the signature.
-pub const CHUNK_OVERHEAD_BYTES: usize = CHUNK_SALT_BYTES + TAG_BYTES + SIGNATURE_BYTES;
+pub(crate) const CHUNK_OVERHEAD_BYTES: usize = CHUNK_SALT_BYTES + TAG_BYTES + SIGNATURE_BYTES;
 
 /// The number of plaintext bytes in a full chunk.
 pub const CHUNK_STREAM_BYTES: usize = CHUNK_BYTES - CHUNK_OVERHEAD_BYTES;
@@ -276,7 +276,7 @@ pub const TRANSFER_DEPTH_MAX: usize = 100;
 pub const LISTING_BYTES_MAX: usize = 16 << 20;
 
 /// The maximum size of a file name in a listing, enough for 255 four-byte UTF-8 characters.
-pub const ENTRY_NAME_BYTES_MAX: usize = 1_020;
+pub(crate) const ENTRY_NAME_BYTES_MAX: usize = 1_020;
 
 /// The maximum size of a saved file's name, chosen so that every common file system accepts it.
 pub const FILE_NAME_BYTES_MAX: usize = 255;
@@ -291,7 +291,7 @@ pub const CAPTION_BYTES_MAX: usize = 8 * 1024;
 pub const THUMBNAIL_BYTES_MAX: usize = 16 * 1024;
 
 /// The maximum encoded size of a file offer's attributes. The largest offer still fits a message.
-pub const FILE_ATTRIBUTES_BYTES_MAX: usize = 8 * 1024;
+pub(crate) const FILE_ATTRIBUTES_BYTES_MAX: usize = 8 * 1024;
 
 const SECOND_MS: u64 = 1_000;
 const DAY_MS: u64 = 24 * 60 * 60 * SECOND_MS;

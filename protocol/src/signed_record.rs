@@ -4,12 +4,12 @@
 
 use prost::Message as _;
 
-use super::repair::digest;
 use crate::address::RelayAddress;
 use crate::key::{SigningPublic, SigningSecret};
 use crate::label;
 use crate::name::DeviceName;
 use crate::relay_statement::{ServerChoice, ServerState};
+use crate::repair::digest;
 
 /// The size limit of an encoded record, which leaves room for any name or address.
 const RECORD_BYTES_MAX: usize = 1_024;

@@ -19,7 +19,7 @@ pub const PREFIX: [u8; PREFIX_BYTES] = {
 };
 
 /// The longest answer that a client reads.
-pub const UNSUPPORTED_BYTES_MAX: usize = 64;
+pub(crate) const UNSUPPORTED_BYTES_MAX: usize = 64;
 
 const MAGIC: [u8; 4] = *b"TSRL";
 const UNSUPPORTED_WORD: &str = "unsupported ";

@@ -12,7 +12,7 @@ mod subscription;
 #[cfg(test)]
 mod tests;
 mod url;
-pub(crate) mod vapid;
+mod vapid;
 
 pub use self::encryption::decrypt;
 pub use self::hosts::{InvalidPushHost, PushHosts};
@@ -20,6 +20,7 @@ pub use self::notification::Notification;
 pub use self::ntfy::{NtfyError, NtfyTopic};
 pub use self::subscription::Subscription;
 pub use self::url::PostUrl;
+pub use self::vapid::TokenCache;
 
 /// The size of an uncompressed P-256 public key.
 const PUBLIC_KEY_BYTES: usize = 65;

@@ -14,7 +14,7 @@ mod suite;
 use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
 use prost::{decode_length_delimiter, encode_length_delimiter, length_delimiter_len};
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use thiserror::Error;
 use zeroize::Zeroizing;
 
@@ -51,7 +51,7 @@ const CIPHERTEXT_KEY: &[u8] = &[0x6a];
 const LENGTH_BYTES_MAX: usize = 3;
 
 /// The maximum size that [`Wrapped::split`] adds to an envelope.
-pub const SPLIT_OVERHEAD_BYTES_MAX: usize = PREFIX.len()
+pub(crate) const SPLIT_OVERHEAD_BYTES_MAX: usize = PREFIX.len()
     + WRAPPER_HINT_BYTES
     + NONCE_HEADER.len()
     + NONCE_BYTES

@@ -14,12 +14,12 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use rand_core::{Rng};
+use rand_core::Rng;
 use sealpost_protocol::key::NoiseSecret;
 use zeroize::Zeroizing;
 
-use crate::os::system_rng;
 use crate::os::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
+use crate::os::system_rng;
 use crate::os::text_file;
 
 /// Why there is no key. Paths are not repeated; the caller knows which one it gave.
@@ -133,7 +133,10 @@ fn create(path: &Path, key: &NoiseSecret) -> Result<NoiseSecret, KeyFileError> {
 }
 
 fn draft_path(path: &Path) -> PathBuf {
-    beside(path, &format!(".{:016x}{DRAFT_SUFFIX}", system_rng().next_u64()))
+    beside(
+        path,
+        &format!(".{:016x}{DRAFT_SUFFIX}", system_rng().next_u64()),
+    )
 }
 
 const DRAFT_SUFFIX: &str = ".draft";

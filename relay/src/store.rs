@@ -509,7 +509,7 @@ impl From<rusqlite::Error> for StoreError {
             ErrorCode::DiskFull => Self::DiskFull,
             ErrorCode::SystemIoFailure | ErrorCode::ReadOnly | ErrorCode::CannotOpen => Self::Io,
             ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase => Self::Damaged,
-            _ => Self::Database(failure.extended_code),
+            _ => Self::Database(failure.extended_code.get()),
         }
     }
 }

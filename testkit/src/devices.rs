@@ -10,15 +10,14 @@ mod paired;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
-use sealpost_engine::system_rng;
 use sealpost_engine::clock::{Clock, SystemClock};
 use sealpost_engine::core::event::Event;
-use sealpost_engine::core::history::Content;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
+use sealpost_engine::group::Content;
 use sealpost_engine::keys::{GroupKeys, KeyItemName, KeyStore, MemoryStore};
 use sealpost_engine::profile::ProfileId;
-use sealpost_engine::{Engine, OpenError, OpenOptions, Protection};
+use sealpost_engine::{Engine, OpenError, OpenOptions, Protection, system_rng};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::{ControlMessage, MemberAnnouncement};
@@ -172,9 +171,8 @@ impl Device {
     /// The texts of the history, in order: all, and those of others.
     pub async fn history(&self) -> (Vec<String>, Vec<String>) {
         let rows = self.engine.messages_after(0, 1_000).await.unwrap();
-        let text = |row: &sealpost_engine::core::history::StoredMessage| {
-            row.content.text().unwrap().to_owned()
-        };
+        let text =
+            |row: &sealpost_engine::group::StoredMessage| row.content.text().unwrap().to_owned();
         let others = rows.iter().filter(|row| !row.own).map(text).collect();
         (rows.iter().map(text).collect(), others)
     }

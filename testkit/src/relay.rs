@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use sealpost_engine::system_rng;
 use sealpost_engine::link::RelayUrl;
+use sealpost_engine::system_rng;
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;

@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
-pub use sealpost_engine::internal::tasks::Settled;
+pub use sealpost_engine::tasks::Settled;
 use tokio::runtime::{Handle, RuntimeFlavor};
 
 use crate::TestClock;

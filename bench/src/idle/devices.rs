@@ -22,8 +22,12 @@ pub(super) struct Session {
 impl Session {
     /// Opens a receive session.
     pub(super) async fn receive(relay: &RelayAddress, device: &NoiseSecret) -> Result<Self> {
-        let (state, hello) =
-            channel::receive_start(Prefix::SEALPOST, device, relay.public_key(), &mut system_rng())?;
+        let (state, hello) = channel::receive_start(
+            Prefix::SEALPOST,
+            device,
+            relay.public_key(),
+            &mut system_rng(),
+        )?;
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         let mut stream = connect(relay, relay.receive_port(), &hello).await?;
         let mut buffer = RecordBuffer::new();
@@ -41,7 +45,8 @@ impl Session {
 
     /// Opens a push session.
     pub(super) async fn push(relay: &RelayAddress) -> Result<Self> {
-        let (state, hello) = channel::push_start(Prefix::SEALPOST, relay.public_key(), &mut system_rng())?;
+        let (state, hello) =
+            channel::push_start(Prefix::SEALPOST, relay.public_key(), &mut system_rng())?;
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         let mut stream = connect(relay, relay.push_port(), &hello).await?;
         let mut buffer = RecordBuffer::new();

@@ -10,11 +10,11 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::task::JoinSet;
 
-use crate::system_rng;
 use super::devices::Session;
 use super::process::{Files, Place, RelayProcess};
 use super::table::{Goal, Table};
 use super::{PATIENCE, tell};
+use crate::system_rng;
 
 /// Pairs of a sender and a receiver.
 const PAIRS: usize = 8;

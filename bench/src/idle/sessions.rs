@@ -10,11 +10,11 @@ use sealpost_protocol::key::NoiseSecret;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-use crate::system_rng;
 use super::devices::Session;
 use super::process::{Place, RelayProcess};
 use super::table::{Goal, Table};
 use super::{DEVICES, tell};
+use crate::system_rng;
 
 /// Concurrent connects, except in the burst test.
 const CALM: usize = 32;

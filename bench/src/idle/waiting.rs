@@ -10,11 +10,11 @@ use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::task::JoinSet;
 
-use crate::system_rng;
 use super::devices::Session;
 use super::process::Place;
 use super::table::{Goal, Table};
 use super::tell;
+use crate::system_rng;
 
 const INBOXES: usize = 10_000;
 const BLOBS_EACH: usize = 100;

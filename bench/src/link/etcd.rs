@@ -13,14 +13,14 @@ use bytes::Bytes;
 use http_body_util::BodyExt as _;
 use hyper::Method;
 use hyper::body::Incoming;
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use serde_json::{Value, json};
 
-use crate::system_rng;
 use super::http::Connection;
 use super::watching::{self, Watch};
 use super::{Target, Writer};
 use crate::queue::process::{self, Server, Start};
+use crate::system_rng;
 
 /// The running etcd.
 pub(super) struct Etcd {

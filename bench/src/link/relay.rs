@@ -12,17 +12,17 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bytes::Bytes;
 use futures_util::StreamExt as _;
 use hyper::Method;
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use tokio::net::TcpStream;
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::{Message, http};
 
-use crate::system_rng;
 use super::http::Connection;
 use super::watching::{self, Watch};
 use super::{Target, Writer};
 use crate::queue::process::{self, Server, Start};
+use crate::system_rng;
 
 /// Raised limits, so that those meant for one phone don't throttle the load.
 const RAISED: [(&str, &str); 8] = [

@@ -5,14 +5,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use rand_core::{Rng};
+use rand_core::Rng;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::task::JoinSet;
 
-use crate::system_rng;
 use super::load::{Load, Pace};
 use super::peer::{Consumer, Mark, Peer, Publisher};
 use super::process::{Probe, Usage};
+use crate::system_rng;
 
 /// Extra time after which a load counts as stuck.
 const PATIENCE: Duration = Duration::from_secs(20);

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use sealpost_client::{Error, ErrorCode};
 use sealpost_engine::discovery::is_switched_off;
-use sealpost_engine::internal::has_sender;
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net::proxy_in_use;
 use sealpost_engine::probe_web_url;
+use sealpost_engine::wormhole::has_sender;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::wormhole::code::Nameplate;
 use serde_json::{Value, json};

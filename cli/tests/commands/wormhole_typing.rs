@@ -8,10 +8,8 @@ use std::process::Stdio;
 use std::sync::Arc;
 
 use sealpost_engine::clock::SystemClock;
-use sealpost_engine::core::wormhole::{Start, WormholeEvent};
-use sealpost_engine::internal::has_sender;
 use sealpost_engine::link::RelayUrl;
-use sealpost_engine::wormhole::{Meeting, MeetingEvent};
+use sealpost_engine::wormhole::{Meeting, MeetingEvent, Start, WormholeEvent, has_sender};
 use sealpost_protocol::wormhole::body::Transfer;
 use sealpost_protocol::wormhole::{Application, WormholeCode};
 use serde_json::Value;

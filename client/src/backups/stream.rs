@@ -7,10 +7,10 @@ use std::io::{self, BufWriter, Cursor, Read, Write};
 use std::sync::Arc;
 use std::time::Duration;
 
-use sealpost_engine::system_rng;
 use sealpost_engine::backup::{BackupError, HEAD_BYTES, Progress, Restored, restore_stream};
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
+use sealpost_engine::system_rng;
 use tokio::runtime::Handle;
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::JoinHandle;

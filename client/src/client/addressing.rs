@@ -1,8 +1,7 @@
 //! Joins a group's members with this computer's phones, to send to the addressees of a message.
 
-use sealpost_engine::core::history::PAGE_ROWS_MAX;
-use sealpost_engine::internal::AddressedMessages;
-use sealpost_protocol::internal::addressing::Addressing;
+use sealpost_engine::group::PAGE_ROWS_MAX;
+use sealpost_protocol::addressing::Addressing;
 
 use super::Client;
 use crate::error::Error;
@@ -73,7 +72,7 @@ impl Client {
     ) -> Result<Vec<AddressedMessage>, Error> {
         positions.truncate(PAGE_ROWS_MAX);
         let engine = self.groups.engine(group)?;
-        let found = AddressedMessages(&engine).participants(positions).await?;
+        let found = engine.participants(positions).await?;
         if found.is_empty() {
             return Ok(Vec::new());
         }

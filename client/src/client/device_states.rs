@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use sealpost_engine::core::relay_list::{GroupRelay, RelayKind};
-use sealpost_engine::internal::tasks::{idle, pause};
+use sealpost_engine::group::{GroupRelay, RelayKind};
+use sealpost_engine::tasks::{idle, pause};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 

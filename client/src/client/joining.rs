@@ -1,6 +1,6 @@
 //! Creates and joins groups, which may also set the device's name and start the embedded relay.
 
-use sealpost_engine::core::error::EngineError;
+use sealpost_engine::EngineError;
 use sealpost_protocol::name;
 
 use super::Client;

@@ -1,7 +1,7 @@
 //! The commands on a group's relays that also involve the embedded relay.
 
-use sealpost_engine::core::relay_list::{AddedServers, GroupRelay, GroupRelays, RelayListError};
 use sealpost_engine::core::status::Connection;
+use sealpost_engine::group::{AddedServers, GroupRelay, GroupRelays, RelayListError};
 
 use super::Client;
 use crate::error::Error;

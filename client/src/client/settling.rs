@@ -1,6 +1,6 @@
 //! The signal that a profile has settled, which tests wait for before they assert.
 
-use sealpost_engine::internal::tasks::Settled;
+use sealpost_engine::tasks::Settled;
 
 use super::Client;
 

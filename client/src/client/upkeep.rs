@@ -4,7 +4,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::tasks::{idle, pause};
+use sealpost_engine::tasks::{idle, pause};
 use sealpost_protocol::control_message::DeviceInfo;
 use tokio::time::sleep;
 

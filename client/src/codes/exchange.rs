@@ -4,10 +4,10 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use sealpost_engine::clock::{Clock, SystemClock};
-use sealpost_engine::core::hand_over::{Contents, Parcel, Stage};
 use sealpost_engine::link::LinkFailure;
 use sealpost_engine::transfer::Item;
 use sealpost_engine::transfer::by_code::{Exchange, Payload, Server};
+use sealpost_engine::wormhole::hand_over::{Contents, Parcel, Stage};
 use sealpost_protocol::wormhole::WormholeCode;
 use zeroize::Zeroizing;
 

@@ -1,14 +1,13 @@
 //! Sends and receives a group invitation through a short code.
 
-use sealpost_engine::core::relay_list::RelayKind;
 use sealpost_engine::discovery::FoundRelay;
+use sealpost_engine::group::RelayKind;
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::internal::CodeReadings;
 use sealpost_protocol::invitation::Invitation;
-use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_protocol::wormhole::code::{self, CodeError};
+use sealpost_protocol::wormhole::{CodeReadings, WormholeCode};
 use zeroize::Zeroizing;
 
 use super::{CodeRequest, Codes, OfWindow, Place, Which};

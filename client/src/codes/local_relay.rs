@@ -4,8 +4,8 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use sealpost_engine::system_rng;
 use sealpost_engine::discovery::{self, Discovery, FoundRelay};
+use sealpost_engine::system_rng;
 use sealpost_engine::transfer::by_code::Server;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::WEB_PORT;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::core::hand_over::{HandOverEnd, Stage};
 use sealpost_engine::discovery::FoundRelay;
 use sealpost_engine::net;
 use sealpost_engine::transfer::by_code::{FileStage, Server, Status};
+use sealpost_engine::wormhole::hand_over::{HandOverEnd, Stage};
 
 use super::{Codes, HandedOver, Which, is_offer_open, link};
 use crate::error::Error;

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use sealpost_engine::core::error::StorageFault;
+use sealpost_engine::StorageFault;
 use sealpost_engine::transfer::by_code::FileFailure;
 use sealpost_engine::transfer::{Failure, SaveCause, SaveFault, SourceError, TransferError};
 use sealpost_protocol::limit;

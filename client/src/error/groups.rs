@@ -2,10 +2,8 @@
 
 use std::io;
 
-use sealpost_engine::core::conversation::ConversationError;
-use sealpost_engine::core::error::{EngineError, StorageFault};
-use sealpost_engine::core::relay_list::RelayListError;
-use sealpost_engine::group::OpenError;
+use sealpost_engine::group::{ConversationError, OpenError, RelayListError};
+use sealpost_engine::{EngineError, StorageFault};
 use sealpost_protocol::address::AddressError;
 use sealpost_protocol::invitation::InvitationError;
 use sealpost_protocol::limit;

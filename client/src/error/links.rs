@@ -1,11 +1,12 @@
 //! Errors of links, typed codes and wormholes.
 
-use sealpost_engine::core::error::StorageFault;
-use sealpost_engine::core::hand_over::HandOverEnd;
-use sealpost_engine::core::wormhole::WormholeTrouble;
+use sealpost_engine::StorageFault;
 use sealpost_engine::link::{LinkEnd, LinkTrouble, LinksError, LinksOpenError, RelayUrlError};
 use sealpost_engine::transfer::by_code::Status;
-use sealpost_engine::wormhole::{WormholesError, WormholesOpenError, WormholesTrouble};
+use sealpost_engine::wormhole::hand_over::HandOverEnd;
+use sealpost_engine::wormhole::{
+    WormholeTrouble, WormholesError, WormholesOpenError, WormholesTrouble,
+};
 use sealpost_protocol::link::code::CodeError as LinkCodeError;
 use sealpost_protocol::wormhole::code::CodeError;
 use sealpost_protocol::wormhole::uri::UriError;

@@ -5,23 +5,21 @@ use std::io::ErrorKind::{NotADirectory, Other};
 use std::path::PathBuf;
 
 use sealpost_engine::backup::BackupError;
-use sealpost_engine::core::conversation::ConversationError;
-use sealpost_engine::core::error::{EngineError, StorageFault};
-use sealpost_engine::core::hand_over::HandOverEnd;
-use sealpost_engine::core::link::pairing::PairingFailure;
-use sealpost_engine::core::relay_list::RelayListError;
 use sealpost_engine::core::status::{ConnectFailure, Status};
-use sealpost_engine::core::wormhole::WormholeTrouble;
-use sealpost_engine::group::OpenError;
+use sealpost_engine::group::{ConversationError, OpenError, RelayListError};
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_engine::link::{
-    LinkEnd, LinkFailure, LinkTrouble, LinksError, LinksOpenError, RelayUrlError,
+    LinkEnd, LinkFailure, LinkTrouble, LinksError, LinksOpenError, PairingFailure, RelayUrlError,
 };
 use sealpost_engine::net::PathFault;
 use sealpost_engine::profile::{NotWritable, ProfileError};
 use sealpost_engine::transfer::by_code::FileFailure;
 use sealpost_engine::transfer::{Failure, SourceError, TransferError};
-use sealpost_engine::wormhole::{WormholesError, WormholesOpenError, WormholesTrouble};
+use sealpost_engine::wormhole::hand_over::HandOverEnd;
+use sealpost_engine::wormhole::{
+    WormholeTrouble, WormholesError, WormholesOpenError, WormholesTrouble,
+};
+use sealpost_engine::{EngineError, StorageFault};
 use sealpost_protocol::address::AddressError;
 use sealpost_protocol::invitation::InvitationError;
 use sealpost_protocol::link::code::CodeError as LinkCodeError;

@@ -6,9 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::group::{Engine, StoredMessage};
 
 use super::Groups;
 use super::conversation::message_at;
@@ -92,9 +90,7 @@ async fn continuations(engine: &Engine, rows: &[StoredMessage]) -> Result<BTreeS
     let mut photos = engine.file_offers(positions(rows)).await?;
     photos.retain(|_, offer| is_photo_or_video(offer));
     let details = engine.details(photos.keys().copied().collect()).await?;
-    let addressed = AddressedMessages(engine)
-        .participants(positions(rows))
-        .await?;
+    let addressed = engine.participants(positions(rows)).await?;
     let continues = |before: &StoredMessage, row: &StoredMessage| {
         let (earlier, own) = (details.get(&before.position)?, details.get(&row.position)?);
         let is_bare = photos.get(&row.position)?.caption.is_empty() && !own.is_reply;

@@ -22,10 +22,9 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use sealpost_engine::drive::MountPoint;
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::AddressedMessages;
-use sealpost_engine::internal::MountPoint;
-use sealpost_engine::internal::tasks::{pause, timeout};
+use sealpost_engine::tasks::{pause, timeout};
 use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
 use tokio::sync::{Notify, watch};
 
@@ -393,9 +392,7 @@ async fn add_arrivals(engine: &Engine, list: &mut AutoSave) -> Result<(), Error>
     let incoming = rows.iter().filter(|row| is_from_elsewhere(row));
     let incoming = Vec::from_iter(incoming.map(|row| row.position));
     if !incoming.is_empty() {
-        let for_others = AddressedMessages(engine)
-            .not_for_this_computer(incoming.clone())
-            .await?;
+        let for_others = engine.not_for_this_computer(incoming.clone()).await?;
         let mut details = engine.details(incoming).await?;
         details.retain(|position, _| !for_others.contains(position));
         details.retain(|_, one| one.expires_at_ms.is_none() && one.passed_on_by.is_none());

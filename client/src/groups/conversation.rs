@@ -9,11 +9,9 @@ mod messages;
 
 use std::sync::{Arc, Mutex};
 
-use sealpost_engine::core::conversation::ConversationError;
-use sealpost_engine::core::error::EngineError;
-use sealpost_engine::core::history::PAGE_ROWS_MAX;
+use sealpost_engine::EngineError;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{ConversationError, Engine, PAGE_ROWS_MAX};
 use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::message_id::MessageId;
 

@@ -9,9 +9,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use sealpost_engine::core::namespace::Namespace;
-use sealpost_engine::internal::tasks::sleep;
-use sealpost_engine::internal::{CopyCursor, CopyPass};
 use sealpost_engine::profile::database_path;
+use sealpost_engine::tasks::sleep;
+use sealpost_engine::transfer::{CopyCursor, CopyPass};
 
 use super::Groups;
 use super::files::Files;

@@ -8,9 +8,8 @@ use std::{fs, io};
 
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::internal::NameIndex;
 use sealpost_engine::keys::KeyItemName;
-use sealpost_engine::profile::database_path;
+use sealpost_engine::profile::{NameIndex, database_path};
 
 use super::Groups;
 use super::files::files_folder;

@@ -4,11 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use sealpost_engine::core::relay_list::RelayKind;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{Engine, RelayKind};
+use sealpost_protocol::addressing::Endpoint;
 use sealpost_protocol::control_message::DeviceInfo;
-use sealpost_protocol::internal::addressing::Endpoint;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 
 use super::Directory;

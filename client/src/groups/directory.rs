@@ -4,8 +4,8 @@
 //! the whole group.
 
 use sealpost_engine::core::event::Member;
-use sealpost_engine::internal::{Addressed, AddressedMessages};
-use sealpost_protocol::internal::addressing::{ADDRESSEES_MAX, Addressee, Addressing, Endpoint};
+use sealpost_engine::group::Addressed;
+use sealpost_protocol::addressing::{ADDRESSEES_MAX, Addressee, Addressing, Endpoint};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::name::{DeviceName, clean};
 use sha2::{Digest as _, Sha256};
@@ -188,9 +188,7 @@ impl Group {
                 .resolve(to, writer);
         }
         if let Some(position) = reply_to
-            && let found = AddressedMessages(&self.scope.engine)
-                .participants(vec![position])
-                .await?
+            && let found = self.scope.engine.participants(vec![position]).await?
             && let Some(original) = found.get(&position)
         {
             return self

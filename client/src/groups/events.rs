@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::core::conversation::ConversationEvent;
 use sealpost_engine::core::event::{AdmissionDropped, Event as EngineEvent, Spent};
-use sealpost_engine::core::status::Connection;
-use sealpost_engine::core::status::StatusReason as EngineReason;
+use sealpost_engine::core::status::{Connection, StatusReason as EngineReason};
 use sealpost_engine::discovery::{Discovery, Finder, FoundAgain};
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{ConversationEvent, Engine};
 
 use super::relays::relay_error;
 use super::{Group, GroupState, Groups};

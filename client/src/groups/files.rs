@@ -14,10 +14,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use sealpost_engine::internal::ForCaller;
-use sealpost_engine::internal::tasks::{idle, timeout};
 use sealpost_engine::profile::{Profile, files_path};
-use sealpost_engine::transfer::{Destination, State, Transfers};
+use sealpost_engine::tasks::{idle, timeout};
+use sealpost_engine::transfer::{Destination, ForCaller, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
 

@@ -1,10 +1,7 @@
 //! Tracks the messages written on this device's paired phones. The group sees them as sent by this
 //! device, but on this computer they count as incoming and unread.
 
-use sealpost_engine::core::history::{StoredMessage, UnreadFromPhones};
-use sealpost_engine::core::message::AppMessageId;
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::group::{AppMessageId, Engine, StoredMessage, UnreadFromPhones};
 
 use super::Groups;
 use crate::error::Error;
@@ -19,7 +16,7 @@ impl Groups {
     /// those that the phone with the id `phone` may not see.
     pub(crate) async fn mark_read_on_phone(&self, phone: u64, args: MarkRead) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
-        let marked = AddressedMessages(&engine).mark_read_on_phone(phone, args.position);
+        let marked = engine.mark_read_on_phone(phone, args.position);
         marked.await?;
         self.publish_read(args).await
     }

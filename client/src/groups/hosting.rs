@@ -1,6 +1,6 @@
 //! Passes the embedded relay to the engines of the groups that it serves.
 
-use sealpost_engine::core::relay_list::Hosting;
+use sealpost_engine::group::Hosting;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::relay_statement::HostAddress;

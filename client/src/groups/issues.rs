@@ -9,9 +9,8 @@ mod members;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredIssue};
 use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
-use sealpost_engine::group::{Engine, IssueSummary};
+use sealpost_engine::group::{Engine, IssueSummary, PAGE_ROWS_MAX, StoredIssue};
 use sealpost_protocol::key::MemberId;
 
 use self::members::MemberIssues;

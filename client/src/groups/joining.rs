@@ -3,11 +3,11 @@
 //! A group that was never used is not deleted but *retired*: it is hidden and marked as spare, and
 //! the next new group reuses its store. Callers of `create` and `join` hold the lifecycle lock.
 
-use sealpost_engine::system_rng;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::group::Engine;
 use sealpost_engine::profile::KeyStoreKind;
+use sealpost_engine::system_rng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::token::PairingToken;

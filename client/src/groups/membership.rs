@@ -4,10 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredNote};
-use sealpost_engine::core::relay_list::AddedServers;
-use sealpost_engine::core::roster::{MemberChange, MemberChangeKind};
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{
+    AddedServers, Engine, MemberChange, MemberChangeKind, PAGE_ROWS_MAX, StoredNote,
+};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::pairing_words::compare_code;
 

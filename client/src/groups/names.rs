@@ -2,7 +2,7 @@
 
 use std::sync::Mutex;
 
-use sealpost_engine::internal::NameIndex;
+use sealpost_engine::profile::NameIndex;
 
 use crate::context::Unlocked;
 use crate::runtime::{blocking, lock};

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::core::error::StorageFault;
+use sealpost_engine::StorageFault;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::group::{Engine, OpenError, OpenOptions};
 use sealpost_protocol::address::RelayAddress;

@@ -3,9 +3,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use sealpost_engine::core::conversation::Receipts;
-use sealpost_engine::core::error::EngineError;
-use sealpost_engine::group::Engine;
+use sealpost_engine::EngineError;
+use sealpost_engine::group::{Engine, Receipts};
 use sealpost_engine::profile::{Profile, ProfileError};
 
 use super::Groups;

@@ -7,10 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use sealpost_engine::core::event::Member;
-use sealpost_engine::core::relay_list::{GroupRelay, ListedState, RelayKind};
 use sealpost_engine::core::status::{Connection, Status};
-use sealpost_engine::internal::{FinishedUpload, MemberBacklog};
-use sealpost_engine::transfer::TransferError;
+use sealpost_engine::group::{GroupRelay, ListedState, MemberBacklog, RelayKind};
+use sealpost_engine::transfer::{FinishedUpload, TransferError};
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::transfer::TransferId;

@@ -5,8 +5,7 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::core::catch_up::InboxState;
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{Engine, InboxState};
 
 use super::{Group, Groups};
 use crate::error::Error;

@@ -5,9 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::core::history::PAGE_ROWS_MAX;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{Engine, PAGE_ROWS_MAX};
 use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::message_id::MessageId;
 

@@ -2,11 +2,8 @@
 
 use std::time::Duration;
 
-use sealpost_engine::core::catch_up::InboxState;
-use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::core::relay_access::RelayState;
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::tasks::idle;
+use sealpost_engine::group::{Engine, InboxState, RelayState, StoredMessage};
+use sealpost_engine::tasks::idle;
 use sealpost_engine::{net, relay_info};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;

@@ -3,13 +3,11 @@
 mod probing;
 mod view;
 
-use sealpost_engine::core::history::PAGE_ROWS_MAX;
-use sealpost_engine::core::relay_list::{
-    AddedServers, GroupRelay, ListedState, RelayKind, RelayListError,
+use sealpost_engine::group::{
+    AddedServers, Engine, GroupRelay, ListedState, PAGE_ROWS_MAX, RelayKind, RelayListError,
 };
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::tasks::idle;
 use sealpost_engine::probe_relay;
+use sealpost_engine::tasks::idle;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
 

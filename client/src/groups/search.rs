@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use sealpost_engine::core::history::{PAGE_ROWS_MAX, SearchHit as Found};
+use sealpost_engine::group::{PAGE_ROWS_MAX, SearchHit as Found};
 
 use super::Groups;
 use super::membership::page_rows;

@@ -1,6 +1,6 @@
 //! Test hooks that put groups into states which the API can't produce.
 
-use sealpost_engine::core::diagnosis::ClockWitnesses;
+use sealpost_engine::doctor::ClockWitnesses;
 
 use super::*;
 

@@ -3,11 +3,9 @@
 //! Values that need a database query are cached until they change.
 
 use sealpost_engine::core::event::{JoinProgress as EngineProgress, Member, PairingState};
-use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::core::membership::Cohesion;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::{ConnectFailure, Connection, Status};
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{Cohesion, Engine, StoredMessage};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::RefusalReason;
 

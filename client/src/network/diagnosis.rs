@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::{join, join_all};
 use sealpost_engine::core::event::Member;
-use sealpost_engine::core::relay_list::{GroupRelay, RelayKind};
 use sealpost_engine::core::status::{Connection, Status};
+use sealpost_engine::group::{GroupRelay, RelayKind};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use sealpost_engine::core::diagnosis::ClockWitnesses;
 use sealpost_engine::core::status::{ConnectFailure, Status};
 use sealpost_engine::doctor::{
-    Cause, Door, MendedAt, Program, RelayExam, RelayStep, RelayStepReport, RelayStepState, System,
+    Cause, ClockWitnesses, Door, MendedAt, Program, RelayExam, RelayStep, RelayStepReport,
+    RelayStepState, System,
 };
 use sealpost_engine::group::Engine;
 use sealpost_engine::link::{LinkFailure, RelayUrl};

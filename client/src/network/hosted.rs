@@ -2,9 +2,8 @@
 //!
 //! The engine's test sees only an address, and so advises as if it were a server's.
 
-use sealpost_engine::core::relay_list::{GroupRelay, RelayKind};
-use sealpost_engine::doctor::{Cause, Door, Mend, System};
-use sealpost_engine::internal::firewall_remedies;
+use sealpost_engine::doctor::{Cause, Door, Mend, System, firewall_remedies};
+use sealpost_engine::group::{GroupRelay, RelayKind};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::WEB_PORT;

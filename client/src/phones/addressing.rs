@@ -5,11 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::{Addressed, AddressedMessages};
+use sealpost_engine::group::{Addressed, Engine, StoredMessage};
 use sealpost_engine::link::LinkName;
-use sealpost_protocol::internal::addressing::{Addressing, Endpoint};
+use sealpost_protocol::addressing::{Addressing, Endpoint};
 use sealpost_protocol::link::feed::Device;
 
 use super::feed::Asked;
@@ -24,7 +22,7 @@ const DEVICES_MAX: usize = 64;
 #[derive(Clone, Copy, Default)]
 pub(super) struct Viewer(pub(super) u64);
 
-/// The result of [`AddressedMessages::audiences`].
+/// The result of [`Engine::audiences`].
 pub(super) type Audiences = BTreeMap<u64, Option<Addressed>>;
 
 impl Viewer {
@@ -46,7 +44,7 @@ impl Viewer {
         positions: impl IntoIterator<Item = u64>,
     ) -> Result<Vec<u64>, Error> {
         let mut positions = Vec::from_iter(positions);
-        let audiences = AddressedMessages(engine).audiences(positions.clone());
+        let audiences = engine.audiences(positions.clone());
         let audiences = audiences.await?;
         positions.retain(|position| self.sees(&audiences, *position));
         Ok(positions)
@@ -55,7 +53,7 @@ impl Viewer {
     /// Fails with `message-unknown` if it may not act on the message at `position`. One that is
     /// gone passes, so that a repeated reply still finds its earlier result.
     pub(super) async fn check(self, engine: &Engine, position: u64) -> Result<(), Error> {
-        let found = AddressedMessages(engine).participants(vec![position]);
+        let found = engine.participants(vec![position]);
         match found.await?.values().all(|of| self.takes_part(of)) {
             true => Ok(()),
             false => Err(ErrorCode::MessageUnknown.into()),
@@ -69,7 +67,7 @@ impl Viewer {
         before: Option<u64>,
         limit: usize,
     ) -> Result<Vec<StoredMessage>, Error> {
-        let rows = AddressedMessages(engine).messages_for_phone(self.0, before, limit);
+        let rows = engine.messages_for_phone(self.0, before, limit);
         Ok(rows.await?)
     }
 

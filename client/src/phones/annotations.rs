@@ -3,10 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::history::{self, StoredMessage};
-use sealpost_engine::core::phone_feed::{self, Current};
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::group::{self, Engine, StoredMessage};
+use sealpost_engine::link::phone_feed::{self, Current};
 use sealpost_protocol::link::feed::{
     Annotations, Conversation, Details, Files, Line, Quote as FeedQuote, Reaction, Receipts,
 };
@@ -98,7 +96,7 @@ impl Phones {
         let positions = Vec::from_iter(rows.iter().map(|row| row.position));
         let views = open.conversation.views(rows).await.ok()?;
         let quoted = quoted_positions(&views);
-        let audiences = AddressedMessages(&engine).audiences([&positions[..], &quoted].concat());
+        let audiences = engine.audiences([&positions[..], &quoted].concat());
         let audiences = audiences.await.ok()?;
         let quoted = engine.details(quoted).await.ok()?;
         let offers = own_offers(&views);
@@ -187,7 +185,7 @@ fn shortened(mut names: Vec<String>) -> Vec<String> {
 }
 
 /// Without the tag. `originals` has the details of quoted messages, by position.
-fn details(view: MessageView, originals: &BTreeMap<u64, history::Details>) -> Details {
+fn details(view: MessageView, originals: &BTreeMap<u64, group::Details>) -> Details {
     let mut details = Details::default();
     details.position = view.position;
     details.quote = view.reply_to.map(|quoted| quote(quoted, originals));
@@ -213,7 +211,7 @@ fn download_receipts(for_offer: Option<Receipts>, downloads: u32) -> Option<Rece
     (downloads > 0).then_some(receipts)
 }
 
-fn quote(quoted: Quote, originals: &BTreeMap<u64, history::Details>) -> FeedQuote {
+fn quote(quoted: Quote, originals: &BTreeMap<u64, group::Details>) -> FeedQuote {
     let mut quote = FeedQuote::default();
     if let Quote::Message {
         position,
@@ -306,7 +304,7 @@ mod tests {
 
     #[test]
     fn a_quote_names_who_passed_its_message_on() {
-        let mut original = history::Details::default();
+        let mut original = group::Details::default();
         original.passed_on_by = Some("Anna".to_owned());
         let quoted = Quote::Message {
             position: 3,

@@ -3,9 +3,8 @@
 //!
 //! A request may be redelivered after a crash, so each handler first checks whether it already ran.
 
-use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::core::phone_feed::{self, Refusal, Standing, Verdict};
-use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::group::StoredMessage;
+use sealpost_engine::link::phone_feed::{self, Refusal, Standing, Verdict};
 use sealpost_engine::link::{LinkName, Links};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::link::feed::{
@@ -188,9 +187,7 @@ impl Phones {
         };
         let to = self.address(group, asked, reply_to).await?;
         let engine = self.groups.engine(group)?;
-        AddressedMessages(&engine)
-            .write(message, reply_to, to)
-            .await?;
+        engine.write_to(message, reply_to, to).await?;
         Ok(())
     }
 

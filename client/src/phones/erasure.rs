@@ -3,7 +3,7 @@
 //! This runs when a message is deleted or edited, and when the feed starts or stops, because a
 //! command may delete messages in between. The phone is then sent the newest messages again.
 
-use sealpost_engine::core::phone_feed::content_group;
+use sealpost_engine::link::phone_feed::content_group;
 use sealpost_engine::link::{LinkInfo, Links, LinksError};
 use sealpost_protocol::link::feed::ERASED_BODY;
 

@@ -1,27 +1,25 @@
 //! Sends group updates to the paired phones and handles their requests.
 //!
 //! One task runs while the links are open. It passes the groups' state to each phone's state
-//! machine ([`sealpost_engine::core::phone_feed`]) and runs the resulting effects. A phone's
+//! machine ([`sealpost_engine::link::phone_feed`]) and runs the resulting effects. A phone's
 //! request is acknowledged only after its result is durable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use rand_core::{Rng as _};
-use sealpost_engine::system_rng;
-use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::core::link::RowFailure;
-use sealpost_engine::core::phone_feed::{
+use rand_core::Rng as _;
+use sealpost_engine::group::{Engine, StoredMessage};
+use sealpost_engine::link::phone_feed::{
     self, Action, FileAction, HISTORY_MESSAGES_MAX, PhoneFeed, Sharing, Standing,
     TAIL_MESSAGES_MAX, WaitingRow,
 };
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::AddressedMessages;
-use sealpost_engine::internal::tasks::{idle, pause, sleep};
 use sealpost_engine::link::{
-    Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, Links, LinksEvent,
+    Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, Links,
+    LinksEvent, RowFailure,
 };
+use sealpost_engine::system_rng;
+use sealpost_engine::tasks::{idle, pause, sleep};
 use sealpost_protocol::link::feed::{
     ABILITIES, AddressedRequest, Annotated, Annotations, ConversationRequest, FromDesktop, Group,
     NotificationRequest, TextRequest, Trouble, tail_key,
@@ -298,7 +296,7 @@ impl Phones {
         {
             let mut listed = group_for_phone(group);
             if let Ok(engine) = self.groups.engine(&group.id)
-                && let Ok(difference) = AddressedMessages(&engine).unread_difference(viewer.0).await
+                && let Ok(difference) = engine.unread_difference(viewer.0).await
                 && let Ok(mut last) = viewer.messages_before(&engine, None, 1).await
             {
                 listed.unread = group.unread.saturating_add_signed(difference);
@@ -585,7 +583,7 @@ async fn changed_messages(
         });
     }
     let positions = rows.iter().map(|row| row.position).collect();
-    Ok((rows, AddressedMessages(engine).audiences(positions).await?))
+    Ok((rows, engine.audiences(positions).await?))
 }
 
 impl Feed {

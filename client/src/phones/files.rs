@@ -10,10 +10,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Weak;
 
 use sealpost_engine::BoxFuture;
-use sealpost_engine::core::message::AppMessageId;
-use sealpost_engine::internal::SealedFiles;
+use sealpost_engine::group::AppMessageId;
 use sealpost_engine::link::LinkState;
-use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
+use sealpost_engine::transfer::{
+    Failure, SealedFiles, State, Status, TransferError, Transfers, Wait,
+};
 use sealpost_protocol::link::feed::{FileState, Files, ThumbnailAnswer};
 use sealpost_protocol::link::key::MailboxId;
 use sealpost_protocol::name::DeviceName;

@@ -3,8 +3,8 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use sealpost_engine::internal::tasks::{idle, sleep};
 use sealpost_engine::link::{LinkName, LinkPlace, LinkState, Links};
+use sealpost_engine::tasks::{idle, sleep};
 use tokio::time::Instant;
 use tokio_util::task::AbortOnDropHandle;
 

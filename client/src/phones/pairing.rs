@@ -7,14 +7,13 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 
-use sealpost_engine::core::link::pairing::PairingFailure;
-use sealpost_engine::core::phone_feed::Sharing;
-use sealpost_engine::internal::tasks::{idle, pause};
+use sealpost_engine::link::phone_feed::Sharing;
 use sealpost_engine::link::{
     LinkEnd, LinkInfo, LinkName, LinkPlace, LinkState, Links, LinksEvent, LinksEvents,
-    PairingOptions, RelayUrl,
+    PairingFailure, PairingOptions, RelayUrl,
 };
 use sealpost_engine::profile::Profile;
+use sealpost_engine::tasks::{idle, pause};
 
 use super::feed::PACE;
 use super::routes::Servers;

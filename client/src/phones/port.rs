@@ -8,10 +8,10 @@ use std::io::ErrorKind;
 use std::net::TcpListener;
 use std::sync::Arc;
 
-use rand_core::{Rng as _};
-use sealpost_engine::system_rng;
+use rand_core::Rng as _;
 use sealpost_engine::link::{LinkTrouble, Links};
 use sealpost_engine::profile::Profile;
+use sealpost_engine::system_rng;
 use sealpost_relay::{Relay, StartError};
 
 use super::Phones;

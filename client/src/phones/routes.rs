@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use sealpost_engine::core::phone_feed::Sharing;
+use sealpost_engine::link::phone_feed::Sharing;
 use sealpost_engine::link::{LinkInfo, LinkName, LinkPlace, RelayUrl};
 use sealpost_engine::net;
 use sealpost_protocol::address::RelayAddress;

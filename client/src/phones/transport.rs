@@ -8,11 +8,10 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use sealpost_engine::BoxFuture;
-use sealpost_engine::core::link::{
-    Answer, Done, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders, WatchClose,
-    WatchEvent,
+use sealpost_engine::link::{
+    Answer, Done, LinkAddress, LinkFailure, LinkRequest, LinkTransport, PageEnvelope, Refused,
+    RefusedError, RelayHeaders, WatchClose, WatchEvent, WatchSink,
 };
-use sealpost_engine::link::{LinkAddress, LinkFailure, LinkTransport, WatchSink};
 use sealpost_protocol::limit::HEARTBEAT_INTERVAL_MS;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 use sealpost_relay::Mailboxes;
@@ -249,7 +248,7 @@ mod tests {
     use std::sync::Arc;
 
     use futures_util::FutureExt as _;
-    use sealpost_engine::core::link::timing::WATCH_SILENCE_MS;
+    use sealpost_engine::link::WATCH_SILENCE_MS;
     use sealpost_protocol::link::key::LinkToken;
     use sealpost_testkit::TestRelay;
 

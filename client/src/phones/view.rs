@@ -251,7 +251,7 @@ fn trouble(trouble: LinkTrouble) -> Option<PhoneTrouble> {
 
 #[cfg(test)]
 mod tests {
-    use sealpost_engine::core::error::StorageFault;
+    use sealpost_engine::StorageFault;
     use sealpost_engine::link::LinkFailure;
 
     use super::*;

@@ -10,10 +10,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use sealpost_engine::core::namespace::Namespace;
-use sealpost_engine::core::phone_feed::Sharing;
-use sealpost_engine::internal::{CopyCursor, MountPoint};
+use sealpost_engine::drive::MountPoint;
 use sealpost_engine::link::LinkName;
+use sealpost_engine::link::phone_feed::Sharing;
 use sealpost_engine::profile::{Profile, ProfileError, stored_setting};
+use sealpost_engine::transfer::CopyCursor;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::web_push::PushHosts;

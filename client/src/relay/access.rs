@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use sealpost_engine::system_rng;
 use sealpost_engine::profile::Profile;
+use sealpost_engine::system_rng;
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::NAME_BYTES_MAX;
@@ -167,7 +167,12 @@ fn keep_unknown_devices(operator: &Operator, name: &str, now_ms: u64) -> Result<
     let name = names.find(|name| !taken.contains(name)).unwrap_or_default();
     let mut quota = Quota::default();
     quota.devices = u32::try_from(keys.len()).unwrap_or(u32::MAX);
-    operator.add_token(&name, &AccessToken::generate(&mut system_rng()), quota, now_ms)?;
+    operator.add_token(
+        &name,
+        &AccessToken::generate(&mut system_rng()),
+        quota,
+        now_ms,
+    )?;
     operator.register(&name, &keys)
 }
 

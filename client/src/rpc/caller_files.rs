@@ -13,8 +13,7 @@ use std::path::PathBuf;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use sealpost_engine::internal::{CallerSave, Packed};
-use sealpost_engine::transfer::{Destination, FinishedSave, Spool};
+use sealpost_engine::transfer::{CallerSave, Destination, FinishedSave, Packed, Spool};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -8,8 +8,8 @@ use std::io;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use sealpost_engine::internal::tasks::Settled;
 use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileError};
+use sealpost_engine::tasks::Settled;
 use serde_json::{Value, json};
 use tokio::sync::broadcast;
 use tokio::time::{Instant, sleep, timeout, timeout_at};

@@ -23,7 +23,7 @@ use std::fs;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_engine::system_rng;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_testkit::TestRelay;

@@ -206,7 +206,7 @@ async fn a_removed_device_still_knows_it_after_a_restart() {
     engine
         .remove_with(
             phone_id.expect("it is a member").id,
-            sealpost_engine::core::relay_list::AddedServers::Drop,
+            sealpost_engine::group::AddedServers::Drop,
         )
         .await
         .unwrap();

@@ -9,9 +9,10 @@ mod notifications;
 mod records;
 mod test_phone;
 
-use sealpost_engine::core::link::timing::ACK_DELAY_MS;
 use sealpost_engine::keys::KeyItemName;
-use sealpost_engine::link::{LinkContent, LinkEnd, LinkName, LinkState, Links, LinksOptions};
+use sealpost_engine::link::{
+    ACK_DELAY_MS, LinkContent, LinkEnd, LinkName, LinkState, Links, LinksOptions,
+};
 use sealpost_engine::profile::ProfileId;
 use sealpost_protocol::limit::LINK_ENVELOPE_BYTES_MIN;
 use sealpost_protocol::link::feed::{FromDesktop, FromPhone, Message, tail_key};

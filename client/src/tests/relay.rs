@@ -1,4 +1,4 @@
-use sealpost_engine::core::error::StorageFault;
+use sealpost_engine::StorageFault;
 use sealpost_engine::group::OpenError;
 use sealpost_protocol::address::RelayAddress;
 

@@ -1,8 +1,7 @@
 //! Tests how membership problems and groups that fail to open are reported.
 
-use sealpost_engine::core::error::StorageFault;
-use sealpost_engine::core::membership::Cohesion;
-use sealpost_engine::group::OpenError;
+use sealpost_engine::StorageFault;
+use sealpost_engine::group::{Cohesion, OpenError};
 use sealpost_protocol::key::SigningSecret;
 
 use super::*;

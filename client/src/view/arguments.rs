@@ -1,6 +1,6 @@
 //! The argument and result types of the API's commands.
 
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_engine::system_rng;
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;

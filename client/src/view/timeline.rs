@@ -3,10 +3,11 @@
 //! [`Content`] is exhaustive, and nothing matches it with a wildcard. A new kind of message is
 //! therefore a compile error in each place that has to handle it.
 
-use sealpost_engine::core::history::{self, Delivery, Details, Progress, Reaction, StoredMessage};
 use sealpost_engine::core::issue::SendFailure;
-use sealpost_engine::core::message::DeliveryState as EngineState;
-use sealpost_protocol::internal::addressing::Addressing;
+use sealpost_engine::group::{
+    self, Delivery, DeliveryState as EngineState, Details, Progress, Reaction, StoredMessage,
+};
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit;
 use serde::{Deserialize, Serialize};
@@ -46,11 +47,11 @@ impl Content {
     }
 }
 
-impl From<history::Content> for Content {
-    fn from(content: history::Content) -> Self {
+impl From<group::Content> for Content {
+    fn from(content: group::Content) -> Self {
         match content {
-            history::Content::Text(text) => Self::Text { text },
-            history::Content::Unknown => Self::Unknown,
+            group::Content::Text(text) => Self::Text { text },
+            group::Content::Unknown => Self::Unknown,
         }
     }
 }

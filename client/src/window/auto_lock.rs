@@ -3,7 +3,7 @@
 use std::sync::Weak;
 use std::time::Duration;
 
-use sealpost_engine::internal::tasks::pause;
+use sealpost_engine::tasks::pause;
 
 use super::session::WindowSession;
 use crate::profile::settings::Preferences;

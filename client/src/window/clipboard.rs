@@ -7,7 +7,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use sealpost_engine::core::history::StoredMessage;
+use sealpost_engine::group::StoredMessage;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::transfer::FileOffer;
 use tokio::time::timeout;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Weak;
 use std::time::Duration;
 
-use sealpost_engine::internal::tasks::{pause, timeout};
+use sealpost_engine::tasks::{pause, timeout};
 use sealpost_protocol::message_id::MessageId;
 use tokio::sync::watch;
 

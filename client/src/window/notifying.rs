@@ -5,10 +5,8 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use fluent_bundle::FluentArgs;
-use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::AddressedMessages;
-use sealpost_engine::internal::tasks::timeout;
+use sealpost_engine::group::{Engine, StoredMessage};
+use sealpost_engine::tasks::timeout;
 use sealpost_protocol::name;
 use sealpost_protocol::transfer::FileOffer;
 use tokio::sync::Notify;
@@ -232,10 +230,7 @@ impl WindowSession {
         let stored = stored.await.into_iter().flatten();
         let mut rows: Vec<_> = stored.filter(is_from_elsewhere).collect();
         let positions = rows.iter().map(|row| row.position).collect();
-        let Ok(for_others) = AddressedMessages(&engine)
-            .not_for_this_computer(positions)
-            .await
-        else {
+        let Ok(for_others) = engine.not_for_this_computer(positions).await else {
             return;
         };
         rows.retain(|row| !for_others.contains(&row.position));

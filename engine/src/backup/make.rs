@@ -7,7 +7,7 @@
 use std::io::{BufWriter, Write};
 use std::path::Path;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::body::Body;
 use sealpost_protocol::transfer::{FileOffer, safe_name};
 use tokio::runtime::Handle;

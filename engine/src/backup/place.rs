@@ -9,7 +9,7 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 use super::BackupError;
 use super::seal::MAGIC;
@@ -108,10 +108,7 @@ pub(crate) struct Unfinished {
 }
 
 impl Unfinished {
-    pub(crate) fn start(
-        place: &Place,
-        rng: &mut impl CryptoRng,
-    ) -> Result<Self, BackupError> {
+    pub(crate) fn start(place: &Place, rng: &mut impl CryptoRng) -> Result<Self, BackupError> {
         let path = place.unfinished(rng);
         let file = durable_file::private()
             .write(true)

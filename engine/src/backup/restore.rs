@@ -9,9 +9,8 @@ use std::fs::{self, File};
 use std::io::{BufReader, Read};
 use std::path::{Path, PathBuf};
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
-use crate::os::system_rng;
 use super::record::read;
 use super::seal::Opener;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
@@ -21,6 +20,7 @@ use crate::core::namespace::Namespace;
 use crate::group::store::{HistoryWriter, RestoreFault, TIME_MS_MAX};
 use crate::keys::{GroupKeys, KeyItemName, KeyStore};
 use crate::os::durable_file;
+use crate::os::system_rng;
 use crate::profile::restore::{PLAN, Plan, READY};
 use crate::profile::settings::bounded;
 use crate::profile::{Profile, database_path, files_path, list_namespaces};

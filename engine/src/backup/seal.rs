@@ -11,7 +11,7 @@ use std::io::{Read, Write};
 
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Key};
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use zeroize::Zeroizing;
 
 use super::BackupError;
@@ -22,7 +22,7 @@ use crate::keys::passphrase::{Cost, NoKey, SALT_BYTES, derive};
 pub(super) const MAGIC: &[u8; 8] = b"SPBACKUP";
 
 /// The format that this version writes.
-pub const FORMAT: u16 = 3;
+pub(crate) const FORMAT: u16 = 3;
 
 /// The check detects damage to the head, not tampering.
 const CHECK_LABEL: &[u8] = b"sealpost backup head check v1";

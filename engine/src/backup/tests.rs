@@ -10,7 +10,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::message_id::MessageId;

@@ -18,28 +18,27 @@
 //! | [`conversation`], [`group_name`] | the timer and the other options; the name |
 //! | [`repair`] | comparing the members' state, and repairing it |
 
-pub mod contact;
+pub(crate) mod contact;
 mod context;
-pub mod conversation;
-pub mod device;
+pub(crate) mod conversation;
+pub(crate) mod device;
 pub mod event;
-pub mod group_name;
-pub mod history;
+pub(crate) mod group_name;
+pub(crate) mod history;
 mod identity;
 pub(crate) mod inbox;
 pub mod issue;
 mod lifecycle;
 pub(crate) mod members;
-pub mod membership;
-pub mod message;
+pub(crate) mod membership;
+pub(crate) mod message;
 pub(crate) mod outbox;
 mod pairing;
-pub mod prekeys;
-pub mod receipts;
+pub(crate) mod prekeys;
+pub(crate) mod receipts;
 pub(crate) mod relays;
-pub mod repair;
-pub mod rows;
+pub(crate) mod repair;
 pub(crate) mod sessions;
-pub mod step;
+pub(crate) mod step;
 #[cfg(test)]
 pub(crate) mod tests;

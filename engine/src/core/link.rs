@@ -25,24 +25,27 @@ mod erasure;
 mod machine;
 mod name;
 mod outbox;
-pub mod pairing;
+pub(crate) mod pairing;
 pub mod phone_feed;
 mod receiving;
 mod retry;
 mod sending;
-pub mod step;
+pub(crate) mod step;
 #[cfg(test)]
 mod tests;
-pub mod timing;
+pub(crate) mod timing;
 mod watching;
 
-pub use clock::ClockJump;
-pub use condition::{LinkCondition, LinkError, RowProgress};
-pub use erasure::Erasure;
-pub use machine::{Link, QueueError};
+pub(crate) use clock::ClockJump;
+pub(crate) use condition::{LinkCondition, LinkError, RowProgress};
+pub(crate) use erasure::Erasure;
+pub(crate) use machine::{Link, QueueError};
 pub use name::LinkName;
 pub use step::{
-    Answer, ArrivedRow, Done, EraseRow, Farewell, LinkChange, LinkEffect, LinkEvent, LinkRequest,
-    LinkRow, LinkSnapshot, LinkStep, LinkTables, NewLink, OutboxRow, PageEnvelope, Refused,
-    RefusedError, RelayHeaders, RequestId, RowFailure, RowKind, Stored, WatchClose, WatchEvent,
+    Answer, Done, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders, RowFailure,
+    WatchClose, WatchEvent,
+};
+pub(crate) use step::{
+    ArrivedRow, EraseRow, Farewell, LinkChange, LinkEffect, LinkEvent, LinkRow, LinkSnapshot,
+    LinkStep, LinkTables, NewLink, OutboxRow, RequestId, RowKind, Stored,
 };

@@ -3,10 +3,10 @@
 //! A namespace selects one identity and at most one group. It is chosen by this program, reveals
 //! nothing about its group, and is safe as part of a file name on every platform.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 /// Longest namespace, in bytes.
-pub const NAMESPACE_BYTES_MAX: usize = 64;
+pub(crate) const NAMESPACE_BYTES_MAX: usize = 64;
 
 /// The characters of generated namespaces. They have one case, as some file systems ignore case.
 const ALPHABET: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
@@ -69,7 +69,7 @@ redacted_debug!(Namespace);
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha20Rng;
-    use rand_core::{SeedableRng};
+    use rand_core::SeedableRng;
 
     use super::*;
 

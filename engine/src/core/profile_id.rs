@@ -1,6 +1,6 @@
 //! The identifier of a profile.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 /// The random id of a profile, which ties entries in the key store to the profile's directory.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -22,4 +22,4 @@ impl ProfileId {
     }
 }
 
-random_id!(ProfileId);
+random_id!(pub ProfileId);

@@ -150,7 +150,7 @@ impl Phase {
 
     /// Whether there is a group.
     #[must_use]
-    pub const fn has_group(self) -> bool {
+    pub(crate) const fn has_group(self) -> bool {
         matches!(self, Self::Member | Self::Ending(_))
     }
 
@@ -171,7 +171,7 @@ impl Phase {
 
     /// Parses a name returned by [`Self::code`].
     #[must_use]
-    pub fn from_code(code: &str) -> Option<Self> {
+    pub(crate) fn from_code(code: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|phase| phase.code() == code)
     }
 }

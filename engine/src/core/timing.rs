@@ -1,35 +1,35 @@
 //! The engine's own delays and bounds. Those of the protocol are in `protocol::limit`.
 
 /// The first delay after a failed push.
-pub const BACKOFF_FIRST_MS: u64 = 1_000;
+pub(crate) const BACKOFF_FIRST_MS: u64 = 1_000;
 
 /// The longest delay after failed pushes.
 pub const BACKOFF_MAX_MS: u64 = 300_000;
 
 /// The jitter of the push backoff, in per cent in either direction.
-pub const JITTER_PERCENT: u64 = 20;
+pub(crate) const JITTER_PERCENT: u64 = 20;
 
 /// How many pushes or batches may be unanswered on one relay, over all recipients.
-pub const PUSHES_IN_FLIGHT_MAX: usize = 32;
+pub(crate) const PUSHES_IN_FLIGHT_MAX: usize = 32;
 
 /// How many copies one step may remove from the outbox. A body can have 60 KiB, so clearing a full
 /// outbox in one step would make a very large transaction.
-pub const COPIES_REMOVED_AT_ONCE_MAX: usize = 200;
+pub(crate) const COPIES_REMOVED_AT_ONCE_MAX: usize = 200;
 
 /// How long pushes pause after the relay refused the Transport Version. The refusal isn't
 /// authenticated, so it is not treated as final.
-pub const VERSION_RETRY_MS: u64 = 300_000;
+pub(crate) const VERSION_RETRY_MS: u64 = 300_000;
 
 /// After this many temporary refusals of a copy that must be sent first (a newcomer's manifest),
 /// other manifests stop waiting for it. Otherwise one full inbox could block the group.
-pub const FIRST_COPY_REFUSALS_MAX: u32 = 4;
+pub(crate) const FIRST_COPY_REFUSALS_MAX: u32 = 4;
 
 /// How long a device waits before acknowledging its own run marker. The relay deletes an
 /// acknowledged blob, so this gives a clone that uses the same keys time to read the marker too.
-pub const MARKER_HOLD_MS: u64 = 5_000;
+pub(crate) const MARKER_HOLD_MS: u64 = 5_000;
 
 /// How long after connecting outgoing messages may wait for the inbox to be read.
-pub const CATCH_UP_MS_MAX: u64 = 30_000;
+pub(crate) const CATCH_UP_MS_MAX: u64 = 30_000;
 
 /// How long outgoing messages wait for a relay to connect once another relay's inbox is read.
 pub(crate) const CONNECTING_RELAY_WAIT_MS: u64 = 2_000;
@@ -42,7 +42,7 @@ pub(crate) const SILENT_RELAY_WAIT_MS: u64 = 4_000;
 pub(crate) const UNLISTED_MS_MAX: u64 = sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
 /// The interval between sweeps for expired outbox entries, deduplication rows and held blobs.
-pub const SWEEP_INTERVAL_MS: u64 = 3_600_000;
+pub(crate) const SWEEP_INTERVAL_MS: u64 = 3_600_000;
 
 /// How long a retired or dropped relay stays a route. No relay keeps a blob for longer.
 pub(crate) const RETIRED_RELAY_MS: u64 = sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
@@ -61,31 +61,31 @@ pub(crate) const RELAY_PASS_ON_MS: u64 = 24 * 3_600_000;
 pub(crate) const STAND_IN_NOTE_PAUSE_MS: u64 = 3_600_000;
 
 /// The delay after a message handler's first failure. It doubles with each further failure.
-pub const HANDLER_DELAY_FIRST_MS: u64 = 1_000;
+pub(crate) const HANDLER_DELAY_FIRST_MS: u64 = 1_000;
 
 /// The longest delay between two attempts of a message handler.
-pub const HANDLER_DELAY_MAX_MS: u64 = 8_000;
+pub(crate) const HANDLER_DELAY_MAX_MS: u64 = 8_000;
 
 /// How long a handler call that began in an earlier session may block the current session's blobs
 /// before it is abandoned as hung. The relay delivers older blobs first, so the call's own blob, if
 /// it still exists, is redelivered before then.
-pub const RUN_IN_THE_WAY_MS: u64 = 60_000;
+pub(crate) const RUN_IN_THE_WAY_MS: u64 = 60_000;
 
 /// `heldForUpgrade` is raised at most once per version in this time.
-pub const HELD_ISSUE_INTERVAL_MS: u64 = 60_000;
+pub(crate) const HELD_ISSUE_INTERVAL_MS: u64 = 60_000;
 
 /// How many versions [`HELD_ISSUE_INTERVAL_MS`] is tracked for. Further versions raise no issue.
-pub const HELD_ISSUE_VERSIONS_MAX: usize = 16;
+pub(crate) const HELD_ISSUE_VERSIONS_MAX: usize = 16;
 
 /// How many received blobs may await processing before the shell stops reading from the relay.
-pub const INBOX_WAITING_MAX: usize = 256;
+pub(crate) const INBOX_WAITING_MAX: usize = 256;
 
 /// How long a pairing window stays open. The front end that shows the code (the app or the command
 /// line) closes it after this time; the state machine never does.
 pub const PAIRING_WINDOW_MS: u64 = 600_000;
 
 /// How many secrets of closed pairing windows are kept, to distinguish late requests from guesses.
-pub const SPENT_WINDOWS_MAX: usize = 8;
+pub(crate) const SPENT_WINDOWS_MAX: usize = 8;
 
 /// How many requests with the secret of one closed window are answered with a refusal.
 pub(crate) const LATE_REQUESTS_MAX: usize = 16;
@@ -112,10 +112,10 @@ pub(crate) const ROLL_CALL_MS: u64 = 3_000;
 pub(crate) const FINDING_STAND_IN_MS: u64 = 3_000;
 
 /// How many join requests may be open at once.
-pub const JOIN_REQUESTS_MAX: usize = 32;
+pub(crate) const JOIN_REQUESTS_MAX: usize = 32;
 
 /// How many dismissed join requests are remembered, so that a duplicate doesn't prompt again.
-pub const JOIN_REQUESTS_DISMISSED_MAX: usize = 256;
+pub(crate) const JOIN_REQUESTS_DISMISSED_MAX: usize = 256;
 
 /// How long after an admission leaving asks for confirmation. If two members each admit a device
 /// and leave at the same time, the group splits, and no rule can repair that. After this time the
@@ -123,85 +123,85 @@ pub const JOIN_REQUESTS_DISMISSED_MAX: usize = 256;
 pub const LEAVING_WARNING_MS: u64 = 10 * 60 * 1_000;
 
 /// The longest group name that is accepted from another member, in bytes.
-pub const GROUP_NAME_BYTES_MAX: usize = 256;
+pub(crate) const GROUP_NAME_BYTES_MAX: usize = 256;
 
 /// The greatest version of a group's name is this plus the Unix time in ms.
-pub const GROUP_NAME_VERSION_MAX: u64 = (1 << 53) - 1;
+pub(crate) const GROUP_NAME_VERSION_MAX: u64 = (1 << 53) - 1;
 
 /// How long a relay must be unreachable before other addresses are tried.
-pub const SILENT_BEFORE_FINDING_MS: u64 = 3_000;
+pub(crate) const SILENT_BEFORE_FINDING_MS: u64 = 3_000;
 
 /// The initial backoff before a relay address that failed is tried again.
-pub const FINDING_PAUSE_FIRST_MS: u64 = 5_000;
+pub(crate) const FINDING_PAUSE_FIRST_MS: u64 = 5_000;
 /// The limit up to which [`FINDING_PAUSE_FIRST_MS`] doubles.
-pub const FINDING_PAUSE_MAX_MS: u64 = 60_000;
+pub(crate) const FINDING_PAUSE_MAX_MS: u64 = 60_000;
 
 /// The initial backoff shared by all announced addresses after any of them fails. It stops a flood
 /// of mDNS announcements from raising the rate of connection attempts.
-pub const FINDING_ANY_PAUSE_FIRST_MS: u64 = 1_000;
+pub(crate) const FINDING_ANY_PAUSE_FIRST_MS: u64 = 1_000;
 /// The limit up to which [`FINDING_ANY_PAUSE_FIRST_MS`] doubles.
-pub const FINDING_ANY_PAUSE_MAX_MS: u64 = 5_000;
+pub(crate) const FINDING_ANY_PAUSE_MAX_MS: u64 = 5_000;
 
 /// How many failed relay addresses are remembered for their backoff.
-pub const FINDING_FAILED_MAX: usize = 256;
+pub(crate) const FINDING_FAILED_MAX: usize = 256;
 
 /// How many connection attempts of a liveness probe must fail before other addresses are tried. A
 /// relay is probed when a session with it seems to be up, but mDNS lists it only elsewhere.
 ///
 /// With a single attempt, one refused connection would make a device leave a live relay.
-pub const FINDING_DOUBTS: u32 = 3;
+pub(crate) const FINDING_DOUBTS: u32 = 3;
 /// The interval between the connection attempts of one liveness probe.
-pub const FINDING_DOUBTS_APART_MS: u64 = 1_500;
+pub(crate) const FINDING_DOUBTS_APART_MS: u64 = 1_500;
 
 /// The minimum time between the last attempt of one liveness probe and the start of the next.
-pub const FINDING_DOUBT_AGAIN_MS: u64 = 60_000;
+pub(crate) const FINDING_DOUBT_AGAIN_MS: u64 = 60_000;
 
 /// How many other addresses are tried after the relay has failed a liveness probe.
-pub const FINDING_DOUBT_TRIALS_MAX: usize = 8;
+pub(crate) const FINDING_DOUBT_TRIALS_MAX: usize = 8;
 
 /// How long reconnecting may take after a network change before the relay's configured address is
 /// tried in parallel.
-pub const FINDING_AFTER_CHANGE_MS: u64 = 1_000;
+pub(crate) const FINDING_AFTER_CHANGE_MS: u64 = 1_000;
 
 /// How long after a network change a failure to reach the relay is attributed to that change.
-pub const FINDING_CHANGE_LASTS_MS: u64 = 15_000;
+pub(crate) const FINDING_CHANGE_LASTS_MS: u64 = 15_000;
 
 /// How long to wait for an mDNS announcement before offering other ways to choose a relay.
-pub const QUIET_AFTER_MS: u64 = 8_000;
+pub(crate) const QUIET_AFTER_MS: u64 = 8_000;
 
 /// The relay test's timeout for connecting to one port. It allows for the TCP retransmissions after
 /// one and three seconds.
-pub const RELAY_TEST_PORT_MS: u64 = 7_000;
+pub(crate) const RELAY_TEST_PORT_MS: u64 = 7_000;
 
 /// The timeout for every other step of the relay test, which must report a fault within 15 s.
-pub const RELAY_TEST_STEP_MS: u64 = 8_000;
+pub(crate) const RELAY_TEST_STEP_MS: u64 = 8_000;
 
 /// The relay test's timeout for the handshake. A relay responds immediately, so this is short
 /// enough to leave time for identifying another program on the port within the test's 15 s.
-pub const RELAY_TEST_GREETING_MS: u64 = 5_000;
+pub(crate) const RELAY_TEST_GREETING_MS: u64 = 5_000;
 
 /// The relay test's timeout for reading the relay's clock from its web port.
-pub const RELAY_TEST_WEB_MS: u64 = 4_000;
+pub(crate) const RELAY_TEST_WEB_MS: u64 = 4_000;
 
 /// The relay test's timeout for a probe that identifies another program on a relay's port.
-pub const RELAY_TEST_PROGRAM_MS: u64 = 1_000;
+pub(crate) const RELAY_TEST_PROGRAM_MS: u64 = 1_000;
 
 /// How many announced relays are listed.
-pub const ANNOUNCED_RELAYS_MAX: usize = 64;
+pub(crate) const ANNOUNCED_RELAYS_MAX: usize = 64;
 
 /// How many addresses of one announced relay are listed.
-pub const ANNOUNCED_ADDRESSES_MAX: usize = 8;
+pub(crate) const ANNOUNCED_ADDRESSES_MAX: usize = 8;
 
 /// How many mDNS services are kept for each relay key that a group uses. They don't count towards
 /// [`ANNOUNCED_RELAYS_MAX`].
-pub const ANNOUNCED_SERVICES_MAX: usize = 16;
+pub(crate) const ANNOUNCED_SERVICES_MAX: usize = 16;
 
 /// How many addresses of one service are kept.
-pub const ANNOUNCED_SERVICE_ADDRESSES_MAX: usize = 16;
+pub(crate) const ANNOUNCED_SERVICE_ADDRESSES_MAX: usize = 16;
 
 /// The delay before the next attempt of a message handler: 1, 2, 4, 8 s.
 #[must_use]
-pub fn handler_delay_ms(attempts_failed: u32) -> u64 {
+pub(crate) fn handler_delay_ms(attempts_failed: u32) -> u64 {
     doubled_ms(
         HANDLER_DELAY_FIRST_MS,
         attempts_failed.saturating_sub(1),
@@ -211,7 +211,7 @@ pub fn handler_delay_ms(attempts_failed: u32) -> u64 {
 
 /// The delay before a failed push is retried, without jitter.
 #[must_use]
-pub fn backoff_ms(failures: u32) -> u64 {
+pub(crate) fn backoff_ms(failures: u32) -> u64 {
     doubled_ms(BACKOFF_FIRST_MS, failures, BACKOFF_MAX_MS)
 }
 

@@ -23,16 +23,16 @@ pub(crate) mod file_exchange;
 pub mod hand_over;
 mod kept;
 mod lasting;
-pub mod machine;
+pub(crate) mod machine;
 mod receiving;
-pub mod step;
+pub(crate) mod step;
 #[cfg(test)]
 mod tests;
-pub mod timing;
+pub(crate) mod timing;
 
 pub use lasting::WormholeTrouble;
-pub use machine::{SendError, Wormhole};
-pub use step::{
-    Start, WormholeChange, WormholeEffect, WormholeEnd, WormholeEvent, WormholeMessage,
-    WormholeRow, WormholeSnapshot, WormholeStep,
+pub(crate) use machine::{SendError, Wormhole};
+pub use step::{Start, WormholeEnd, WormholeEvent};
+pub(crate) use step::{
+    WormholeChange, WormholeEffect, WormholeMessage, WormholeRow, WormholeSnapshot, WormholeStep,
 };

@@ -10,7 +10,6 @@ use sealpost_testkit::{TestClock, TestRelay};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 
-use crate::os::system_rng;
 use super::*;
 use crate::core::group::relays::relay_list::Hosting;
 use crate::core::namespace::Namespace;
@@ -19,6 +18,7 @@ use crate::core::status::Connection;
 use crate::group::{Engine, OpenOptions};
 use crate::keys::MemoryStore;
 use crate::os::clock::{Clock, SystemClock};
+use crate::os::system_rng;
 
 // The testkit implements the trait of the library build, which is not this build's.
 impl Clock for TestClock {

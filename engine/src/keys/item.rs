@@ -11,7 +11,7 @@
 //! `[32]` · signing seed `[32]`) per identity; that of a relay is its secret `[32]`, that of the
 //! links and that of the wormholes their database key `[32]`.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::key::{DeviceSecrets, NoiseSecret, SigningSecret};
 use zeroize::Zeroizing;
 
@@ -131,7 +131,7 @@ impl KeyItem {
 
     /// Packs the key of the database with the wormholes.
     #[must_use]
-    pub fn from_wormholes_key(profile: &ProfileId, key: &[u8; 32]) -> Self {
+    pub(crate) fn from_wormholes_key(profile: &ProfileId, key: &[u8; 32]) -> Self {
         Self::seal(KIND_WORMHOLES, profile, key)
     }
 
@@ -205,7 +205,7 @@ redacted_debug!(KeyItem);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct IdentityId([u8; 16]);
 
-random_id!(IdentityId);
+random_id!(pub IdentityId);
 
 /// The private keys of one device in one group, with the id the database knows them by.
 pub struct Identity {
@@ -343,7 +343,7 @@ impl GroupKeys {
 
     /// Adds an identity beside the one in use and names it: the first of the three steps of
     /// a change. With two held already, the one that isn't `in_use` makes room.
-    pub fn add_identity(
+    pub(crate) fn add_identity(
         &mut self,
         in_use: &IdentityId,
         secrets: DeviceSecrets,
@@ -356,7 +356,7 @@ impl GroupKeys {
     }
 
     /// Drops every identity but `in_use`: the last step of a change. Says whether any went.
-    pub fn keep_only(&mut self, in_use: &IdentityId) -> bool {
+    pub(crate) fn keep_only(&mut self, in_use: &IdentityId) -> bool {
         let before = self.identities.len();
         self.identities.retain(|identity| identity.id == *in_use);
         self.identities.len() != before
@@ -378,7 +378,7 @@ fn take_identity(payload: &mut &[u8]) -> Result<Identity, KeyStoreError> {
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha20Rng;
-    use rand_core::{SeedableRng};
+    use rand_core::SeedableRng;
 
     use super::*;
 

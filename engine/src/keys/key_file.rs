@@ -19,15 +19,15 @@ use std::sync::Mutex;
 
 use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
-use rand_core::{Rng};
+use rand_core::Rng;
 use zeroize::Zeroizing;
 
-use crate::os::system_rng;
 use super::layout::{check, checked, take, take_slice, take_u32};
 use super::passphrase::{self, Cost, NoKey};
 use super::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
 use crate::os::durable_file;
 use crate::os::mutex::lock;
+use crate::os::system_rng;
 
 const MAGIC: &[u8; 4] = b"SPKF";
 const FORMAT: u8 = 1;
@@ -409,7 +409,7 @@ fn refuse_exposed(path: &Path) -> Result<(), KeyStoreError> {
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha20Rng;
-    use rand_core::{SeedableRng};
+    use rand_core::SeedableRng;
 
     use super::*;
     use crate::core::namespace::Namespace;

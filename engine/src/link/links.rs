@@ -197,7 +197,7 @@ impl Links {
 
     /// Whether somebody is looking: a link that isn't looked at needn't be watched. It is at
     /// first.
-    pub fn set_watching(&self, is_watching: bool) {
+    pub(crate) fn set_watching(&self, is_watching: bool) {
         self.actor.set_watching(is_watching);
     }
 
@@ -431,7 +431,7 @@ impl Links {
 
     /// Whether a link is still being paired.
     #[must_use]
-    pub fn is_pairing(&self) -> bool {
+    pub(crate) fn is_pairing(&self) -> bool {
         let is_pairing = |link: &LinkInfo| matches!(link.state, LinkState::Pairing(_));
         self.actor.view().links.iter().any(is_pairing)
     }

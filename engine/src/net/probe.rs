@@ -92,8 +92,8 @@ mod tests {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
 
-    use crate::os::system_rng;
     use super::*;
+    use crate::os::system_rng;
 
     /// Accepts one connection and replies to its hello with `answer(hello)`. Returns the port.
     async fn serve(answer: impl FnOnce(Vec<u8>) -> Vec<u8> + Send + 'static) -> u16 {
@@ -119,7 +119,8 @@ mod tests {
         move |hello| {
             let hello = hello.get(PREFIX_BYTES + 2..).unwrap();
             let expected =
-                ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &secret, &mut system_rng()).unwrap();
+                ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &secret, &mut system_rng())
+                    .unwrap();
             expected.handle_hello(hello).unwrap().1
         }
     }
@@ -157,7 +158,8 @@ mod tests {
             move |hello: Vec<u8>| {
                 let hello = hello.get(PREFIX_BYTES + 2..).unwrap();
                 let expected =
-                    ExpectPushHello::with_prefix(Prefix::SEALPOST, &secret, &mut system_rng()).unwrap();
+                    ExpectPushHello::with_prefix(Prefix::SEALPOST, &secret, &mut system_rng())
+                        .unwrap();
                 expected.handle_hello(hello).unwrap().1
             }
         };

@@ -68,9 +68,6 @@ pub(crate) const CLEANUP_GRACE: Duration = Duration::from_secs(5);
 /// How long a stopping transfer waits for a call to the drive that it saves on.
 pub(crate) const DRIVE_STOP_GRACE: Duration = Duration::from_secs(3);
 
-/// A drive that takes this long over one call counts as not answering.
-pub const DRIVE_TIMEOUT: Duration = Duration::from_secs(10);
-
 /// The delay before a new connection first checks whether its route has changed. After that, it
 /// checks whenever the network monitor reports a change.
 pub(crate) const ROUTE_CHECK_FIRST: Duration = Duration::from_secs(5);

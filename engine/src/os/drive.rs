@@ -4,6 +4,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
+pub use super::drive_call::{DRIVE_TIMEOUT, run};
 use super::mounts;
 use crate::core::transfer::MissingDrive;
 

@@ -18,6 +18,9 @@ use std::time::{Duration, Instant};
 
 use super::mutex::lock;
 
+/// A drive that takes this long over one call counts as not answering.
+pub const DRIVE_TIMEOUT: Duration = Duration::from_secs(10);
+
 /// How often a caller considers giving up.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 

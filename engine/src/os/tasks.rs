@@ -124,7 +124,7 @@ impl Tasks {
     }
 
     /// Counts a piece of work that didn't begin with [`idle`].
-    pub fn note_step(&self) {
+    pub(crate) fn note_step(&self) {
         self.0.steps.fetch_add(1, Ordering::SeqCst);
     }
 

@@ -25,7 +25,7 @@ pub fn to_text(unix_ms: u64) -> String {
 /// Parses an HTTP date such as `Sun, 06 Nov 1994 08:49:37 GMT` into Unix milliseconds. Returns
 /// `None` for any other format and for dates before 1970.
 #[must_use]
-pub fn from_http(text: &str) -> Option<u64> {
+pub(crate) fn from_http(text: &str) -> Option<u64> {
     // `httpdate` also reads the two obsolete formats, which have no comma in this position.
     if text.trim().find(',') != Some(3) {
         return None;

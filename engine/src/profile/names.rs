@@ -16,17 +16,17 @@ use std::time::SystemTime;
 
 use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
-use crate::os::system_rng;
 use super::{Profile, database_path};
 use crate::core::namespace::Namespace;
 use crate::db::file::beside;
 use crate::keys::{GroupKeys, KeyItemName, KeyStore};
 use crate::os::durable_file;
+use crate::os::system_rng;
 
 const FILE_NAME: &str = "names";
 const KEY_LABEL: &[u8] = b"sealpost name index key v1\0";

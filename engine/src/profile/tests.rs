@@ -1,5 +1,5 @@
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 
 use super::*;
 

@@ -16,13 +16,23 @@
 //! The delivery, receipt and relays simulations are scenarios in one world, which `world.rs`
 //! describes.
 
-pub mod delivery;
-pub mod link;
-pub mod membership;
-pub mod receipt;
-pub mod relays;
-pub mod transfer;
+pub(crate) mod delivery;
+mod histories;
+pub(crate) mod link;
+pub(crate) mod membership;
+pub(crate) mod receipt;
+pub(crate) mod relays;
+mod search;
+pub(crate) mod transfer;
 mod world;
-pub mod wormhole;
+pub(crate) mod wormhole;
 
-pub use world::History;
+use std::io::{Write as _, stdout};
+
+pub(crate) use world::History;
+
+/// Prints a line, even while the test runner captures output.
+fn say(line: &str) {
+    // Nobody may be reading any more, which is no reason to stop.
+    let _ = writeln!(stdout().lock(), "{line}");
+}

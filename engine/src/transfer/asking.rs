@@ -8,7 +8,6 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::transfer::{OfferProof, TransferId, UploadSecret};
 
-use crate::os::system_rng;
 use super::handle::Transfer;
 use super::records::Durability;
 use super::{TransferError, Transfers};
@@ -18,6 +17,7 @@ use crate::core::timing::MEMBER_WAIT_MS;
 use crate::core::transfer::{Asking, AskingStep, Failure, Fault, RequestState, SentRequest, Task};
 use crate::group::store::Store;
 use crate::os::mutex::lock;
+use crate::os::system_rng;
 use crate::os::tasks::timeout;
 
 /// Why the author's own upload can't be used.
@@ -184,7 +184,10 @@ impl Transfer {
     }
 
     async fn ask(&self, member: &MemberId, first_chunk: u32) -> Result<(), TransferError> {
-        let (secret, me) = (UploadSecret::generate(&mut system_rng()), self.group.engine.me());
+        let (secret, me) = (
+            UploadSecret::generate(&mut system_rng()),
+            self.group.engine.me(),
+        );
         let request = FileNoticeKind::Request {
             proof: OfferProof::new(&self.offer.access, &me.keys.signing, &secret.id()),
             secret,

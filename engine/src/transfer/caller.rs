@@ -8,12 +8,11 @@ use std::io;
 use std::path::PathBuf;
 
 use prost::Message;
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::limit::LISTING_BYTES_MAX;
 use sealpost_protocol::transfer::FileAttributes;
 use sealpost_protocol::transfer::Listing;
 
-use crate::os::system_rng;
 use super::folder::Modes;
 use super::payload::partial::{Partial, Save};
 use super::saving::SaveKind;
@@ -22,6 +21,7 @@ use super::{
     Changes, Destination, FinishedSave, Item, SaveCause, SaveFault, SendOptions, SourceError,
     Spool, TransferError, Transfers,
 };
+use crate::os::system_rng;
 
 /// Room for the largest listing, and as much again for attributes and changes.
 const DESCRIPTION_BYTES_MAX: u64 = 2 * LISTING_BYTES_MAX as u64;

@@ -14,8 +14,7 @@ use super::{
 };
 use crate::group::store::Store;
 use crate::group::store::transfer_cleanup::DeletedOffer;
-use crate::net::timing::DRIVE_TIMEOUT;
-use crate::os::drive_call;
+use crate::os::drive_call::{self, DRIVE_TIMEOUT};
 
 impl Transfers {
     /// Removes the files of deleted messages, ends transfers from and to removed members, and
@@ -78,7 +77,7 @@ impl Transfers {
 
     /// Applies [`Self::delete`] to every transfer whose message has been deleted. Anything that
     /// can't be removed now is left for the next [`Self::clean_up`].
-    pub async fn delete_orphans(&self) {
+    pub(crate) async fn delete_orphans(&self) {
         drop(self.remove_deleted().await);
         let _creating = self.group.creating.lock().await;
         drop(self.sweep().await);

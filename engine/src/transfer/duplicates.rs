@@ -22,8 +22,7 @@ use super::{TransferError, Transfers, blocking, label_of, storage};
 use crate::core::transfer::{CopyCursor, KeptCopy, Visit};
 use crate::group::store::Store;
 use crate::group::store::offers::OfferRow;
-use crate::net::timing::DRIVE_TIMEOUT;
-use crate::os::drive_call;
+use crate::os::drive_call::{self, DRIVE_TIMEOUT};
 
 /// How many offers are read at a time. Most passes stop at their first.
 const PAGE_ROWS: usize = 32;

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::conversation::MessageRef;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
@@ -12,7 +12,6 @@ use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio_util::task::TaskTracker;
 
-use crate::os::system_rng;
 use super::job::Job;
 use super::reading::Sealing;
 use super::rebuilding::SavedCopy;
@@ -28,6 +27,7 @@ use crate::group::store::Store;
 use crate::group::store::offers::{Departure, OfferRow};
 use crate::group::store::transfers::RecordKind;
 use crate::os::mutex::lock;
+use crate::os::system_rng;
 
 pub(super) struct Transfer {
     pub(super) group: Arc<Group>,

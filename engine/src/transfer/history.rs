@@ -7,13 +7,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prost::Message as _;
-use rand_core::{Rng as _};
-use sealpost_protocol::internal::addressing::Addressing;
+use rand_core::Rng as _;
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::name::DeviceName;
 
-use crate::os::system_rng;
 use super::sending::{Prepared, SendOptions};
 use super::{Item, Spool, State, Status, TransferError, Transfers, blocking, joined, storage};
 use crate::core::backup_record::MessagePart;
@@ -22,6 +21,7 @@ use crate::core::group::conversation::PassedMessages;
 use crate::core::group::members::roster::MemberChangeKind;
 use crate::core::transfer::Failure;
 use crate::group::store::{HistoryOffer, Store};
+use crate::os::system_rng;
 use crate::os::tasks::{idle, sleep};
 
 /// The size of each read from the history file, which also limits the size of a record.

@@ -11,13 +11,13 @@ use prost::Message as _;
 use sealpost_protocol::body::Body;
 use sealpost_protocol::transfer::ChunkSealer;
 
-use crate::os::system_rng;
 use super::TransferError;
 use super::handle::Transfer;
 use super::history::READ_BYTES;
 use crate::core::backup_record::MessagePart;
 use crate::core::transfer::Failure;
 use crate::group::store::Store;
+use crate::os::system_rng;
 
 /// The byte that overwrites a deleted body. It is invalid in UTF-8 and can't end a varint, so the
 /// body is malformed even if its beginning has already been uploaded.

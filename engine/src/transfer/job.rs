@@ -3,13 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::conversation::FileNoticeKind;
 use tokio::sync::MutexGuard;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-use crate::os::system_rng;
 use super::handle::Transfer;
 use super::records::Durability;
 use super::slots::{Origin, Slot};
@@ -18,6 +17,7 @@ use crate::core::error::EngineError;
 use crate::core::transfer::{Failure, Fault, Next, Plan, Retries, Task};
 use crate::group::store::Store;
 use crate::os::mutex::lock;
+use crate::os::system_rng;
 use crate::os::tasks::timeout;
 
 pub(super) struct Job {

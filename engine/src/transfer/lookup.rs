@@ -10,7 +10,7 @@ impl Transfers {
     /// Returns the position of the first offer with this transfer id. Only offers that have been
     /// refreshed or queried since [`Self::new`] are searched.
     #[must_use]
-    pub fn position_of(&self, id: &TransferId) -> Option<u64> {
+    pub(crate) fn position_of(&self, id: &TransferId) -> Option<u64> {
         self.positions_of(id).pop_first()
     }
 

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use sealpost_protocol::transfer::{ChunkSealer, Listing, TransferSeed};
 
-use crate::os::system_rng;
 use super::handle::Transfer;
 use super::source::Source;
 use super::{TransferError, Transfers, blocking};
 use crate::core::transfer::{Failure, Fault, UploadState};
 use crate::os::mutex::lock;
+use crate::os::system_rng;
 
 /// Produces sealed chunks from the sender's source files.
 pub(super) struct Sealing {

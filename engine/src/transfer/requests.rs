@@ -9,13 +9,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::extension::{Rejection, Request};
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 
-use crate::os::system_rng;
 use super::connecting::connect;
 use super::records::Durability;
 use super::{Group, TransferError};
@@ -26,6 +25,7 @@ use crate::group::store::transfer_requests::TransferRequest;
 use crate::net::session::extension::ExtensionSession;
 use crate::net::timing::{LAST_REQUEST_GRACE, probe_timeout};
 use crate::os::mutex::lock;
+use crate::os::system_rng;
 use crate::os::tasks;
 
 /// The state of the tasks that send a group's requests.
@@ -128,8 +128,9 @@ impl Group {
         let (mut routes, mut retries) = (self.engine.actor().routes(), Retries::default());
         while let Some(relay) = self.relay(key) {
             let sent = self.send_requests(&relay).await;
-            let next =
-                sent.map_err(|fault| retries.after(Task::Withdraw, fault, false, system_rng().next_u64()));
+            let next = sent.map_err(|fault| {
+                retries.after(Task::Withdraw, fault, false, system_rng().next_u64())
+            });
             let Err(Next::Retry(_, delay_ms)) = next else {
                 return;
             };

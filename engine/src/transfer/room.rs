@@ -6,7 +6,6 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
-use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::conversation::FileNoticeKind;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::SigningPublic;

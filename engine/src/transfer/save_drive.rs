@@ -19,9 +19,9 @@ use super::handle::Transfer;
 use super::records::Record;
 use super::{Destination, SaveCause, TransferError};
 use crate::core::transfer::Failure;
-use crate::net::timing::{DRIVE_STOP_GRACE, DRIVE_TIMEOUT};
+use crate::net::timing::DRIVE_STOP_GRACE;
 use crate::os::drive::MountPoint;
-use crate::os::drive_call;
+use crate::os::drive_call::{self, DRIVE_TIMEOUT};
 
 /// The delays before further attempts to remove a partial folder.
 const REMOVAL_RETRIES: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(1)];

@@ -13,9 +13,8 @@ use super::records::Record;
 use super::storage::{self, Count};
 use super::{Destination, TransferError};
 use crate::core::transfer::Fault;
-use crate::net::timing::DRIVE_TIMEOUT;
 use crate::os::drive::MountPoint;
-use crate::os::drive_call;
+use crate::os::drive_call::{self, DRIVE_TIMEOUT};
 
 const IN_FLIGHT_BYTES: u64 = CHUNKS_IN_FLIGHT_MAX as u64 * CHUNK_BYTES as u64;
 

@@ -5,15 +5,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::extension::RelayInfo;
-use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::limit::{CAPTION_BYTES_MAX, THUMBNAIL_BYTES_MAX, TRANSFER_LIFE_MS};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::{EntrySet, FileOffer, Thumbnail, TransferAccess, TransferSeed};
 use tokio::time::{Instant, timeout};
 
-use crate::os::system_rng;
 use super::parallel::for_each_index;
 use super::reading::Sealing;
 use super::records::Record;
@@ -24,10 +23,10 @@ use crate::core::error::EngineError;
 use crate::core::group::message::AppMessageId;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, Fault, UploadState};
-use crate::group::handle::addressed::AddressedMessages;
 use crate::group::store::Store;
 use crate::net::timing::probe_timeout;
 use crate::os::mutex::lock;
+use crate::os::system_rng;
 
 /// While a transfer is sealed into the profile, its chunks are synced after every this many.
 const CHUNKS_PER_SYNC: u32 = 32;
@@ -350,9 +349,7 @@ impl Header {
         reply_to: Option<u64>,
         to: Addressing,
     ) -> Result<Self, EngineError> {
-        let addressing = AddressedMessages(&group.engine)
-            .resolve(reply_to, to)
-            .await?;
+        let addressing = group.engine.resolve_addressing(reply_to, to).await?;
         let me = group.engine.me().keys.signing;
         Ok(Self {
             id,

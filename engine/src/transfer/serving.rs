@@ -6,12 +6,11 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::conversation::{FileAnswer, FileNotice, FileNoticeKind};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, OfferProof};
 
-use crate::os::system_rng;
 use super::handle::Transfer;
 use super::placing::UploadSpec;
 use super::slots::Origin;
@@ -21,6 +20,7 @@ use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::transfer::{Failure, Fault, Next, Retries, Task, UploadState};
 use crate::group::store::Store;
 use crate::group::store::file_requests::ReceivedRequest;
+use crate::os::system_rng;
 use crate::os::tasks::timeout;
 
 impl Transfers {

@@ -20,16 +20,16 @@ use std::path::{Path, PathBuf};
 
 use chacha20poly1305::aead::Aead as _;
 use chacha20poly1305::{KeyInit as _, XChaCha20Poly1305};
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::label::TRANSFER_RECORD;
 use sealpost_protocol::transfer::{ChunkStamp, Layout, TransferAccess};
 use sha2::{Digest as _, Sha256};
 
-use crate::os::system_rng;
 use super::TransferError;
 use crate::core::group::message::AppMessageId;
 use crate::core::transfer::Failure;
+use crate::os::system_rng;
 use crate::os::{drive, durable_file};
 
 const RECORD: &str = "record";

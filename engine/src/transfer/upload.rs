@@ -7,7 +7,6 @@ use sealpost_protocol::extension::{Request, Response};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::transfer::PayloadKey;
 
-use crate::os::system_rng;
 use super::handle::Transfer;
 use super::placing::{OpenUpload, UploadSpec};
 use super::relay::unexpected;
@@ -16,6 +15,7 @@ use crate::core::transfer::{Fault, Upload};
 use crate::group::store::file_requests::ReceivedRequest;
 use crate::net::session::extension::ExtensionSession;
 use crate::os::mutex::lock;
+use crate::os::system_rng;
 
 /// Why chunks are uploaded.
 #[derive(Clone, Copy)]

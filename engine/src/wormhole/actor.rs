@@ -26,7 +26,7 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, oneshot};
 
-use crate::os::system_rng;
+use crate::os::{SystemRng, system_rng};
 
 pub(super) use self::call::ActorHandle;
 use self::call::WormholeInput;
@@ -168,7 +168,9 @@ impl Actor {
             WormholeInput::Frame { run, text } => {
                 self.room.add_permits(connection::room_of(&text));
                 self.feed(run, |machine, now_ms| {
-                    machine.wormhole.handle_frame(&text, now_ms, &mut system_rng());
+                    machine
+                        .wormhole
+                        .handle_frame(&text, now_ms, &mut system_rng());
                 });
             }
             WormholeInput::Lost { run, failure } => self.lost(run, failure),
@@ -204,7 +206,7 @@ impl Actor {
     }
 
     /// Ends the backoff and gives every machine the same input.
-    fn retry_all(&mut self, feed: impl Fn(&mut Wormhole, u64, &mut system_rng())) {
+    fn retry_all(&mut self, feed: impl Fn(&mut Wormhole, u64, &mut SystemRng)) {
         let now_ms = self.now_ms();
         self.backoff.hurry();
         for entry in self.wormholes.values_mut() {

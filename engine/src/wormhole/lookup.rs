@@ -7,10 +7,10 @@ use sealpost_protocol::wormhole::frame::{ClientFrame, LIST_REQUEST, ServerFrame}
 use sealpost_protocol::wormhole::{Application, Side};
 use tokio::time::timeout;
 
-use crate::os::system_rng;
 use super::socket::connect;
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::net::text_socket::Incoming;
+use crate::os::system_rng;
 
 /// How long a server in the local network may take.
 const TIMEOUT: Duration = Duration::from_secs(3);

@@ -10,7 +10,6 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::sleep;
 use zeroize::Zeroizing;
 
-use crate::os::system_rng;
 use super::socket::{TOO_LARGE, connect};
 use crate::actor::BoxFuture;
 use crate::core::discovery::relay_url::RelayUrl;
@@ -20,6 +19,7 @@ use crate::core::wormhole::{
 use crate::net::LinkFailure;
 use crate::net::text_socket::{Incoming, Socket};
 use crate::os::clock::Clock;
+use crate::os::system_rng;
 
 /// How long leaving the mailbox may take.
 const LEAVE_MAX: Duration = Duration::from_secs(5);
@@ -169,7 +169,8 @@ enum Woken {
 impl Host {
     async fn run(mut self, mut calls: mpsc::UnboundedReceiver<Call>) {
         let mut is_held = true;
-        self.machine.handle_timer(self.clock.now_ms(), &mut system_rng());
+        self.machine
+            .handle_timer(self.clock.now_ms(), &mut system_rng());
         self.run_effects().await;
         while !self.machine.is_over() {
             let timer = nap(self.machine.next_timer(), self.clock.now_ms());

@@ -1,6 +1,6 @@
 //! The local name of a lasting wormhole, which only this device knows.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 use crate::core::link::LinkName;
 

@@ -12,7 +12,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt as _, StreamExt as _};
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::interface::is_loopback_host;
 use sealpost_protocol::limit::{TRANSIT_DIRECT_HINTS_MAX, TRANSIT_RELAY_HINTS_MAX};
 use sealpost_protocol::wormhole::hints::{Endpoint, Hints};

@@ -2,15 +2,18 @@
 //! random profile, and removes them.
 
 use keyring_core::Entry;
-use sealpost_engine::system_rng;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::{GroupKeys, KeyItem, KeyItemName, KeyStore, KeychainStore};
 use sealpost_engine::profile::ProfileId;
+use sealpost_engine::system_rng;
 
 fn new_item() -> (KeyItemName, KeyItem) {
     let profile = ProfileId::generate(&mut system_rng());
     let name = KeyItemName::group(&profile, &Namespace::parse("a").unwrap());
-    (name, GroupKeys::generate(&mut system_rng()).encode(&profile))
+    (
+        name,
+        GroupKeys::generate(&mut system_rng()).encode(&profile),
+    )
 }
 
 /// The credential with the library's defaults, as release 0.1 wrote it.

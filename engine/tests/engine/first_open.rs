@@ -3,11 +3,10 @@
 
 use std::sync::{Arc, Barrier};
 
-use sealpost_engine::system_rng;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::MemoryStore;
 use sealpost_engine::profile::ProfileId;
-use sealpost_engine::{Engine, OpenError, OpenOptions};
+use sealpost_engine::{Engine, OpenError, OpenOptions, system_rng};
 use sealpost_testkit::{TestClock, subprocess};
 
 /// How many processes are tried. Without what keeps them apart, some of fifty failed.

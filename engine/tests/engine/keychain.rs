@@ -10,12 +10,12 @@ use std::sync::mpsc::channel;
 use std::thread::sleep;
 use std::time::Duration;
 
-use sealpost_engine::system_rng;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::{
     GroupKeys, KeyItem, KeyItemName, KeyStore, KeyStoreError, KeychainStore,
 };
 use sealpost_engine::profile::ProfileId;
+use sealpost_engine::system_rng;
 use sealpost_testkit::subprocess;
 use sealpost_testkit::wait::blocking_until;
 use secret_service::EncryptionType;

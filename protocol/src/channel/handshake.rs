@@ -1,6 +1,6 @@
 //! The Noise handshakes of push and receive sessions, with one type for each state.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use snow::HandshakeState;
 use subtle::ConstantTimeEq as _;
 use thiserror::Error;

@@ -5,9 +5,9 @@ use unicode_properties::UnicodeEmoji as _;
 use unicode_segmentation::UnicodeSegmentation as _;
 
 use super::{AppMessageId, MessageRef, WireRef, hidden_body, lifetime};
+use crate::addressing::Addressing;
 use crate::app_message::{AppMessage, AppMessageKind};
 use crate::body::{Body, BodyKind};
-use crate::internal::addressing::Addressing;
 use crate::key::SigningPublic;
 use crate::limit::{BODY_BYTES_MAX, REACTION_BYTES_MAX};
 

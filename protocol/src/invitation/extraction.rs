@@ -77,11 +77,11 @@ fn address_end(address: &str) -> usize {
 #[cfg(test)]
 mod tests {
 
-    use crate::vectors::system_rng;
     use super::*;
     use crate::invitation::Invitation;
     use crate::key::DeviceSecrets;
     use crate::token::{PairingSecret, PairingToken};
+    use crate::vectors::system_rng;
 
     fn address() -> String {
         format!("trueseal://{}@192.0.2.7:7700?push=7701", "38".repeat(32))

@@ -241,7 +241,7 @@ impl<'a> Fields<'a> {
 
 /// Whether a text is scheme and authority of a web door, perhaps with a path.
 #[must_use]
-pub fn is_base_url(text: &str) -> bool {
+pub(crate) fn is_base_url(text: &str) -> bool {
     let rest = ["http://", "https://"]
         .into_iter()
         .find_map(|scheme| text.strip_prefix(scheme));

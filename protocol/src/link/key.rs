@@ -4,7 +4,7 @@
 //! Each direction has its own chain, so an envelope that the relay reflects to its sender fails to
 //! decrypt. Secrets are zeroized on drop and redacted in `Debug` output.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
@@ -16,7 +16,7 @@ use crate::secret::secret_bytes;
 use crate::{base64url, label};
 
 /// The length of a mailbox id as text: lower-case hex.
-pub const MAILBOX_ID_CHARS: usize = 2 * LINK_ID_BYTES;
+pub(crate) const MAILBOX_ID_CHARS: usize = 2 * LINK_ID_BYTES;
 
 /// The secret of a link. Whoever has it, and the link's id, is one of the two devices.
 #[derive(Clone)]

@@ -4,7 +4,7 @@
 //! opaque to this module, and unknown header fields are ignored. A payload of an unknown kind
 //! decodes as [`Kind::Unknown`], which is accepted and has no effect.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 

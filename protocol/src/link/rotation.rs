@@ -10,7 +10,7 @@
 //! Low-order public keys are rejected and secrets are zeroized. Computing the new key or the digits
 //! requires both the old key and the secret from the key exchange.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;

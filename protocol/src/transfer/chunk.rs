@@ -7,7 +7,7 @@
 use aws_lc_rs::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::error::Unspecified;
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use thiserror::Error;
 use zeroize::Zeroizing;
 

@@ -5,7 +5,7 @@
 //! the relay stores. AES-GCM is used because processors run it several times faster than ChaCha20.
 
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, UnboundKey};
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 use super::ChunkError;
 use super::chunk::zero_nonce;
@@ -23,10 +23,7 @@ impl PayloadKey {
     /// # Errors
     ///
     /// Fails only if the input exceeds AES-GCM's size limit, which no valid chunk does.
-    pub fn seal(
-        chunk: &mut Vec<u8>,
-        rng: &mut impl CryptoRng,
-    ) -> Result<Self, ChunkError> {
+    pub fn seal(chunk: &mut Vec<u8>, rng: &mut impl CryptoRng) -> Result<Self, ChunkError> {
         let mut key = Self([0; KEY_BYTES]);
         rng.fill_bytes(&mut key.0);
         // Without this, appending the tag would double the vector's capacity.

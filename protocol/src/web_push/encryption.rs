@@ -2,7 +2,7 @@
 
 use aws_lc_rs::aead::{AES_128_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::agreement::{self, ECDH_P256, ParsedPublicKey, PrivateKey, UnparsedPublicKey};
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use zeroize::Zeroizing;
 
 use super::PUBLIC_KEY_BYTES;

@@ -1,6 +1,6 @@
 //! Validates a phone's subscription, and builds the requests for it.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 use super::encryption::Recipient;
 use super::notification::PAYLOAD_BYTES;

@@ -4,7 +4,7 @@ use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED, UnparsedPublicKey};
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use serde_json::{Value, json};
 
 use super::*;
@@ -123,7 +123,7 @@ fn a_token_is_reused_for_three_hours_unless_the_origin_key_or_clock_changes() {
         ("https://b/1", "k", NOW_MS, "new"),
         ("https://a/1", "other", NOW_MS, "new"),
     ] {
-        let mut cache = vapid::TokenCache::default();
+        let mut cache = TokenCache::default();
         cache.reuse(&mut with_token("https://a/1", "k", "old"), NOW_MS);
         for token in ["new", "newer"] {
             let mut push = with_token(endpoint, key, token);

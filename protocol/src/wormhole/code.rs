@@ -7,12 +7,12 @@
 //! Codes are normalised to NFC, because the key exchange needs identical bytes on both devices.
 
 mod near;
-pub(crate) mod readings;
+pub(super) mod readings;
 #[cfg(test)]
 mod tests;
 mod words;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use thiserror::Error;
 use unicode_normalization::UnicodeNormalization as _;
 use zeroize::Zeroizing;

@@ -10,7 +10,7 @@ use dryoc::classic::crypto_secretbox::{crypto_secretbox_easy, crypto_secretbox_o
 use dryoc::constants::CRYPTO_SECRETBOX_MACBYTES as MAC_BYTES;
 use rand_chacha_03::ChaCha20Rng;
 use rand_chacha_03::rand_core::SeedableRng as _;
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sha2::{Digest as _, Sha256};
 use spake2::{Ed25519Group, Identity, Password, Spake2};
 use thiserror::Error;

@@ -19,6 +19,7 @@ pub mod transit;
 pub mod uri;
 
 pub use application::Application;
+pub use code::readings::CodeReadings;
 pub use code::{Nameplate, WormholeCode};
 pub use key::{PakeSecret, WormholeKey};
 pub use lasting::Lasting;

@@ -1,6 +1,6 @@
 //! The side id, which identifies which of a mailbox's two clients wrote a message.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 use crate::limit::WORMHOLE_STRING_BYTES_MAX;
 
@@ -43,7 +43,7 @@ mod tests {
 
     #[test]
     fn a_side_is_random_hex_and_never_printed() {
-        use rand_core::{SeedableRng as _};
+        use rand_core::SeedableRng as _;
         let mut rng = rand_chacha::ChaCha20Rng::from_seed([7; 32]);
         let (one, two) = (Side::generate(&mut rng), Side::generate(&mut rng));
         assert_ne!(one, two);

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use hpke::kem::XWing;
 use hpke::{Deserializable as _, Kem as _, Serializable as _};
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 

@@ -7,7 +7,7 @@ use hpke::aead::ChaCha20Poly1305;
 use hpke::kdf::HkdfSha256;
 use hpke::kem::XWing;
 use hpke::{Deserializable as _, Kem, OpModeR, OpModeS, Serializable as _};
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use zeroize::Zeroizing;
 
 use crate::limit::{KEM_CIPHERTEXT_BYTES, KEY_BYTES, SEALED_KEY_BYTES};

@@ -1,11 +1,11 @@
 use serde_json::Value;
 
-use crate::vectors::system_rng;
 use super::*;
 use crate::control_message::{ControlMessage, MemberAnnouncement};
 use crate::envelope::{MessageTag, Received, Sealing, seal};
 use crate::limit::{BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX, KEY_BYTES, PREKEY_BYTES};
 use crate::vectors;
+use crate::vectors::system_rng;
 
 /// What a relay of release 0.1 accepts above its body limit.
 const RELAY_ALLOWANCE_BYTES: usize = 464;
@@ -218,7 +218,8 @@ fn largest_body_of_any_relay_fits_when_split() {
     let keys = Keys::new();
     for limit in [BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX] {
         let (encapsulation, blob) = keys.wrap(&keys.seal(&vec![0; limit])).unwrap().split();
-        let ahead = keys.seal(&ControlMessage::Encapsulation(encapsulation).encode(&mut system_rng()));
+        let ahead =
+            keys.seal(&ControlMessage::Encapsulation(encapsulation).encode(&mut system_rng()));
         assert!(blob.len().max(ahead.len()) <= limit + RELAY_ALLOWANCE_BYTES);
     }
 }

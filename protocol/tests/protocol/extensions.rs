@@ -1,7 +1,7 @@
 //! Tests of dialects and announcements, and that extra fields never hide a message's text.
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::access::MemberToken;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::channel::{ExpectPushHello, push_start};

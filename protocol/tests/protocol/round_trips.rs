@@ -3,7 +3,7 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::channel::{

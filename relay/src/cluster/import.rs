@@ -8,8 +8,8 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use rusqlite::Connection;
 use rusqlite::types::ValueRef;
-use rusqlite::{Connection};
 use sealpost_protocol::key::NoisePublic;
 use sha2::{Digest as _, Sha256};
 use tokio::runtime::Handle;

@@ -11,15 +11,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::link::key::MailboxId;
 use sealpost_protocol::transfer::TransferId;
 use tokio::sync::Notify;
 use tokio_postgres::{Client, Error};
 
-use crate::os::system_rng;
 use crate::os::lock;
+use crate::os::system_rng;
 
 /// This keeps a `NOTIFY` payload below PostgreSQL's limit of 8,000 bytes.
 const TOPICS_PER_PAYLOAD: usize = 120;

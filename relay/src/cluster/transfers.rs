@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, PayloadKey, TransferId};

@@ -12,7 +12,6 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 
-use crate::os::system_rng;
 use super::connection::Primary;
 use super::database::Database;
 use super::notifier::{Subscription, Topic};
@@ -21,6 +20,7 @@ use super::transaction::{Mode, Transaction};
 use crate::config::Config;
 use crate::limits::WORMHOLE_QUEUE_BYTES_MAX;
 use crate::os::lock;
+use crate::os::system_rng;
 use crate::store::sql::{self, Sql, values};
 use crate::store::wormhole_transaction::{Replay, SqlTransaction, replay};
 use crate::store::{

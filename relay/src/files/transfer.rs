@@ -13,10 +13,10 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, PayloadKey, TransferId};
 use tokio::sync::watch;
 
-use crate::os::system_rng;
 use super::record::Record;
 use super::{Buffer, LocalTransfers, Upload, UploadRequest};
 use crate::os::lock;
+use crate::os::system_rng;
 
 /// The locks and the change notifier of one transfer id, shared by all sessions that use the id.
 pub(super) struct Transfer {

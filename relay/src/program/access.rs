@@ -1,11 +1,12 @@
 //! `make-private` and `make-open`, and what the other access commands share with them.
 
+use getrandom::SysRng;
+use rand_core::UnwrapErr;
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_relay::store::{AccessError, Operator, Quota};
 use sealpost_relay::{AccessMode, Clock as _, StoreOpenError, SystemClock};
 
-use crate::os::system_rng;
 use super::arguments::{MakePrivateOptions, Place};
 use super::cluster::explain_database;
 use super::explanation::Explanation;
@@ -94,7 +95,8 @@ impl Tables {
         name: &str,
         quota: Quota,
     ) -> Result<(AccessToken, String), AccessError> {
-        let (token, now_ms) = (AccessToken::generate(&mut system_rng()), SystemClock.now_ms());
+        let token = AccessToken::generate(&mut UnwrapErr(SysRng));
+        let now_ms = SystemClock.now_ms();
         let name = self.operator.add_token(name, &token, quota, now_ms)?;
         Ok((token, name))
     }

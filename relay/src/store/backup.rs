@@ -10,14 +10,14 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use rand_core::{Rng};
+use rand_core::Rng;
 use rusqlite::backup::{Backup, StepResult};
 use rusqlite::{Connection, OpenFlags, OptionalExtension as _};
 
-use crate::os::system_rng;
 use super::schema::{self, APPLICATION_ID, BUSY_TIMEOUT, PAGE_BYTES, StoreOpenError, wal_path};
 use super::spool::{self, SpoolFolder};
 use crate::os::folder::{beside, folder_of, private_file_new, sync_folder};
+use crate::os::system_rng;
 
 /// Pages that are copied between two reports.
 const PAGES_PER_STEP: i32 = 1_024;

@@ -14,7 +14,7 @@ use sealpost_protocol::key::NoisePublic;
 use super::inboxes::{Inboxes, IndexEntry, Removed, SharedInboxes};
 use super::spool::{ENVELOPE_BYTES_MIN, Spool, SpoolChanges, SpoolFolder};
 use super::{PutAnswer, Seconds, StoreError, StoreOpenError};
-use crate::store::sql::{self, Sql};
+use crate::store::sql::{self, Sql, values};
 
 /// How many blob ids are reserved at once. Each reservation costs one extra row update, and a
 /// restart skips the unused rest of the block.
@@ -167,7 +167,7 @@ impl InboxTable {
             return Ok((first, self.ids_reserved));
         }
         let reserved = self.next_id.saturating_add(ID_BLOCK);
-        transaction.run("UPDATE meta SET ids_reserved = ?1", params![reserved])?;
+        transaction.run("UPDATE meta SET ids_reserved = ?1", values![reserved])?;
         Ok((first, reserved))
     }
 
@@ -278,8 +278,8 @@ fn write_recipient(
     let insert = "INSERT INTO recipients (id, key) VALUES (?1, ?2)";
     let delete = "DELETE FROM recipients WHERE id = ?1";
     match (before, after) {
-        (None, Some(new)) => transaction.run(insert, params![new.row, key.as_bytes()]),
-        (Some(old), None) => transaction.run(delete, params![old.row]),
+        (None, Some(new)) => transaction.run(insert, values![new.row, key.as_bytes()]),
+        (Some(old), None) => transaction.run(delete, values![old.row]),
         _ => return Ok(()),
     }
     .map(drop)
@@ -293,7 +293,7 @@ fn write_totals(transaction: &Transaction<'_>, batch: &InboxBatch) -> sql::Resul
         .fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
     if change != (0, 0) {
         let statement = "UPDATE meta SET blobs = blobs + ?1, bytes = bytes + ?2";
-        transaction.run(statement, params![change.0, change.1])?;
+        transaction.run(statement, values![change.0, change.1])?;
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::NAME_BYTES_MAX;
@@ -11,7 +11,7 @@ use sealpost_protocol::name;
 use super::access_table::{self, AccessError, Group, Quota, REFRESH_INTERVAL, TokenUsage};
 use super::private_marker::PrivateMarker;
 use super::schema::{self, StoreOpenError};
-use crate::store::sql::Sql;
+use crate::store::sql::{Sql, values};
 
 /// Work on the access tables.
 pub(crate) type AccessJob<'a> = Box<dyn FnOnce(&dyn Sql) -> Result<(), AccessError> + Send + 'a>;
@@ -99,7 +99,7 @@ impl Operator {
                 .map_err(|error| StoreOpenError::NotWritable(error.kind()))?;
         }
         let statement = "UPDATE access SET is_private = ?1 WHERE is_private != ?1";
-        self.write(|sql| Ok(sql.run(statement, params![is_private]).map(drop)?))?;
+        self.write(|sql| Ok(sql.run(statement, values![is_private]).map(drop)?))?;
         if let (true, Some(marker)) = (is_private, &self.marker) {
             marker.create();
         }
@@ -126,10 +126,10 @@ impl Operator {
             sql.run(
                 "INSERT INTO access_tokens (name, hash, devices_max, bytes_max, created_ms)
                  VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO NOTHING",
-                params![name, hash.as_bytes(), quota.devices, bytes, now_ms],
+                values![name, hash.as_bytes(), quota.devices, bytes, now_ms],
             )?;
             let query = "SELECT EXISTS (SELECT 1 FROM access_tokens WHERE hash = ?1)";
-            let is_added: bool = sql.value(query, params![hash.as_bytes()])?;
+            let is_added: bool = sql.value(query, values![hash.as_bytes()])?;
             is_added.then_some(()).ok_or(AccessError::NameTaken)
         })?;
         Ok(name)
@@ -171,7 +171,7 @@ impl Operator {
                 "DELETE FROM access_groups WHERE token = ?1",
                 "DELETE FROM access_tokens WHERE id = ?1",
             ] {
-                sql.run(statement, params![token])?;
+                sql.run(statement, values![token])?;
             }
             Ok(())
         })
@@ -196,7 +196,7 @@ impl Operator {
     /// See the type.
     pub fn unregister(&self, key: NoisePublic) -> Result<bool, AccessError> {
         self.write(|sql| {
-            let key = params![key.as_bytes()];
+            let key = values![key.as_bytes()];
             sql.run("DELETE FROM devices WHERE key = ?1", key)?;
             Ok(sql.run("DELETE FROM registrations WHERE key = ?1", key)? > 0)
         })

@@ -125,7 +125,7 @@ impl From<rusqlite::Error> for StoreOpenError {
             ErrorCode::DatabaseBusy | ErrorCode::DatabaseLocked => Self::InUse,
             ErrorCode::DatabaseCorrupt => Self::Damaged,
             ErrorCode::NotADatabase => Self::Foreign,
-            _ => Self::Database(failure.extended_code),
+            _ => Self::Database(failure.extended_code.get()),
         }
     }
 }

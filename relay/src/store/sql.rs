@@ -64,7 +64,9 @@ impl<T: Parameter> Parameter for Option<T> {
 /// Converts a statement's parameters.
 pub(crate) fn convert(values: Values<'_>) -> Result<Vec<ValueRef<'_>>> {
     let too_large = || rusqlite::Error::ToSqlConversionFailure("a number beyond 63 bits".into());
-    let converted = values.iter().map(|value| value.value().ok_or_else(too_large));
+    let converted = values
+        .iter()
+        .map(|value| value.value().ok_or_else(too_large));
     Ok(converted.collect::<Result<_, _>>()?)
 }
 

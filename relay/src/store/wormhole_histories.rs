@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 
-use crate::os::system_rng;
 use super::{
     InboxStore as _, SqliteStore, StoreSettings, WormholeClient, WormholeStore as _, WriterPace,
 };
 use crate::limits::StoreLimits;
+use crate::os::system_rng;
 use crate::wormhole::{
     AppId, Body, CommandId, MailboxName, MemoryShelf, Message, Mood, Nameplate, Outcome, Phase,
     Request, Retire, Rules, Seqnum, Side,

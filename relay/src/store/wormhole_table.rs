@@ -10,12 +10,12 @@
 use rusqlite::{Connection, Transaction};
 use tokio::sync::oneshot;
 
-use crate::os::system_rng;
 use super::inboxes::SharedInboxes;
 use super::wormhole_transaction::SqlTransaction;
 use super::wormholes::{Seat, SharedWormholes};
 use super::{StoreError, StoreOpenError};
 use crate::limits::charged_bytes;
+use crate::os::system_rng;
 use crate::store::sql::SqlError;
 use crate::wormhole::{Answer, AppId, Notice, Outcome, Request, Rules, Side};
 

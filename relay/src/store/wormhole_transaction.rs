@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-
 use super::wormhole_table::Counters;
 use crate::limits::BLOB_OVERHEAD_BYTES;
 use crate::store::sql::{Result, Row, Sql, SqlError, Text, values};

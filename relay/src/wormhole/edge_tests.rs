@@ -9,7 +9,7 @@ mod matrix;
 mod overtaking;
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use serde_json::{Value, json};
 
 use super::{MemoryServer, Usage, UsageResult};

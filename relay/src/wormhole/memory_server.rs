@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::{Rng};
+use rand_core::Rng;
 
 use super::{
     Added, Audience, Connection, Frame, MemoryShelf, Notice, Outcome, Reply, Request, Rules, Side,

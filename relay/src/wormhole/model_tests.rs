@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use serde_json::{Value, json};
 
 use super::MemoryServer;

@@ -1,6 +1,6 @@
 //! Nameplates: the short numbers at the start of wormhole codes, which identify a mailbox.
 
-use rand_core::{Rng};
+use rand_core::Rng;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -86,7 +86,7 @@ mod tests {
     use std::convert::Infallible;
 
     use rand_chacha::ChaCha20Rng;
-    use rand_core::{SeedableRng as _};
+    use rand_core::SeedableRng as _;
 
     use super::*;
 

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::{Rng};
+use rand_core::Rng;
 
 use super::connection::{Outcome, Request};
 use super::transaction::{MailboxRow, MailboxSide, NameplateSide, Shelf};

@@ -3,12 +3,12 @@
 use std::io;
 use std::time::Duration;
 
-use sealpost_testkit::system_rng;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::limit::PUSH_SESSION_MS;
 use sealpost_protocol::version::Prefix;
+use sealpost_testkit::system_rng;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 
@@ -54,7 +54,8 @@ impl Session {
 
     /// Opens a Push Session on `stream`, expecting `relay` as the relay's key.
     pub(crate) async fn push_on(mut stream: TcpStream, relay: NoisePublic) -> io::Result<Self> {
-        let (state, hello) = channel::push_start(Prefix::SEALPOST, &relay, &mut system_rng()).unwrap();
+        let (state, hello) =
+            channel::push_start(Prefix::SEALPOST, &relay, &mut system_rng()).unwrap();
         let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await?;
         let mut buffer = RecordBuffer::new();

@@ -6,13 +6,13 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use sealpost_testkit::system_rng;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::link::key::{LinkToken, MailboxId};
 use sealpost_protocol::version::Prefix;
 use sealpost_relay::{Hosts, Options, Relay, StartError, SystemClock, WebConfig};
+use sealpost_testkit::system_rng;
 use sealpost_testkit::{CapturedLog, loopback_config};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -280,8 +280,13 @@ async fn push_session(relay: &Relay, secrets: &mut Secrets) -> Session {
 async fn receive_session(relay: &Relay, device: &NoiseSecret, secrets: &mut Secrets) -> Session {
     let mut buffer = RecordBuffer::new();
     let mut stream = connect(relay.ports().receive, secrets).await;
-    let (state, hello) =
-        channel::receive_start(Prefix::SEALPOST, device, &relay.public_key(), &mut system_rng()).unwrap();
+    let (state, hello) = channel::receive_start(
+        Prefix::SEALPOST,
+        device,
+        &relay.public_key(),
+        &mut system_rng(),
+    )
+    .unwrap();
     let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
     stream.write_all(&hello).await.unwrap();
     let reply = read_record(&mut stream, &mut buffer).await;

@@ -410,7 +410,7 @@ fn the_interface_calls_the_shell_from_one_file() {
 
 #[test]
 fn the_rules_notice_what_they_forbid() {
-    let code = strip("use std::fs::File; // SystemTime\n/* OsRng */\n#[cfg(test)]\nmod tests {\n}");
+    let code = strip("use std::fs::File; // SystemTime\n/* tokio */\n#[cfg(test)]\nmod tests {\n}");
     assert!(names(&code, "std::fs"));
     assert!(!names(&code, "SystemTime"));
     assert!(names("let t = Instant::now();", "Instant"));

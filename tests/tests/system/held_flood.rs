@@ -1,6 +1,6 @@
 //! A flood of identical newer-version blobs must not lock a connected device's inbox.
 
-use sealpost_engine::core::relay_list::AddedServers;
+use sealpost_engine::group::AddedServers;
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::HELD_BLOBS_MAX;

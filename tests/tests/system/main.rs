@@ -1,5 +1,5 @@
-//! Tests of the whole system that need no window: the real programs, the simulations, and the
-//! rules for the repository itself.
+//! Tests of the whole system that need no window: the real programs, and the rules for the
+//! repository itself.
 
 mod architecture;
 mod away_from_home;
@@ -17,7 +17,6 @@ mod file_crash;
 mod floods;
 mod forward_secrecy;
 mod held_flood;
-mod histories;
 mod home_and_away;
 mod home_network;
 mod hostile_relay;
@@ -25,11 +24,9 @@ mod install;
 mod kept_data;
 mod keychain;
 mod leaked_key;
-mod link_simulation;
 mod macos_package;
 mod manifests;
 mod membership;
-mod membership_simulation;
 mod nearby_codes;
 mod network_change;
 mod pairing;
@@ -38,20 +35,15 @@ mod pinned;
 mod platforms;
 mod private_relay;
 mod reachability;
-mod receipt_simulation;
 mod relay_program;
-mod relays_simulation;
 mod reverse_proxy;
 mod setup;
 mod several_relays;
-mod simulation;
 mod skipping;
 mod slow_line;
 mod soak;
 mod source_files;
 mod strict_network;
-mod transfer_simulation;
 mod trueseal_relay;
 mod upstream_vectors;
-mod wormhole_simulation;
 mod wrapper_interop;

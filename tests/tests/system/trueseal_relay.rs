@@ -9,8 +9,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use prost::Message as _;
+use sealpost_engine::group::BACKOFF_MAX_MS;
 use sealpost_engine::system_rng;
-use sealpost_engine::core::timing::BACKOFF_MAX_MS;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::channel::ExpectPushHello;
 use sealpost_protocol::extension::Rejection;

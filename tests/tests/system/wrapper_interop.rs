@@ -64,7 +64,8 @@ fn python_opens_whole_and_split_wrappers() {
     let author = device.keys().signing;
     let recipient = DeviceSecrets::generate(&mut system_rng()).keys().noise;
     let secret = PrekeySecret::generate(&mut system_rng());
-    let mut wrapping = Wrapping::new(secret.public(), &recipient, &author, &mut system_rng()).unwrap();
+    let mut wrapping =
+        Wrapping::new(secret.public(), &recipient, &author, &mut system_rng()).unwrap();
     for body in [b"hello".to_vec(), vec![b'x'; BODY_BYTES_MAX]] {
         let sealing = Sealing {
             author: &device.signing,
@@ -120,7 +121,9 @@ impl TryRng for Replay<'_> {
     }
 
     fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
-        self.0.read_exact(bytes).expect("the vector has enough bytes");
+        self.0
+            .read_exact(bytes)
+            .expect("the vector has enough bytes");
         Ok(())
     }
 }

@@ -1,8 +1,8 @@
 //! The benchmark's fixtures: a relay without limits, a group of two, and its messages.
 
 use futures_util::{StreamExt as _, stream};
-use sealpost_bench::system_rng;
 use sealpost_bench::open_relay;
+use sealpost_bench::system_rng;
 use sealpost_engine::Engine;
 use sealpost_engine::keys::{GroupKeys, KeyItemName, KeyStore};
 use sealpost_protocol::address::RelayAddress;
@@ -79,7 +79,8 @@ pub(crate) async fn send_many(engine: &Engine, count: u64) {
 
 /// A text whose body has the size that everything is measured with.
 pub(crate) fn body() -> Vec<u8> {
-    let text = |length| AppMessage::new(AppMessageKind::Text("x".repeat(length)), &mut system_rng());
+    let text =
+        |length| AppMessage::new(AppMessageKind::Text("x".repeat(length)), &mut system_rng());
     let frame = text(BYTES).encode().len() - BYTES;
     text(BYTES - frame).encode()
 }

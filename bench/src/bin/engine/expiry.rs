@@ -9,7 +9,7 @@ use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_engine::Engine;
 use sealpost_engine::clock::SteppedClock;
-use sealpost_engine::core::conversation::ConversationEvent;
+use sealpost_engine::group::ConversationEvent;
 use sealpost_testkit::devices::Home;
 use tokio::sync::mpsc;
 

@@ -8,17 +8,17 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, bail};
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::channel::{self, Channel, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::version::Prefix;
 
-use crate::system_rng;
 use super::super::line::Line;
 use super::super::load::Load;
 use super::super::process::{self, Server, Start};
 use super::{Consumer, InOrder, Mark, Peer, Publisher};
+use crate::system_rng;
 
 /// The relay's own key: any will do.
 const RELAY_KEY: [u8; 32] = [0x42; 32];

@@ -1,9 +1,8 @@
 //! Reads the code that was given to a command. A wrong reading uses the code up.
 
 use sealpost_client::Error;
-use sealpost_protocol::internal::CodeReadings;
-use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_protocol::wormhole::code::{CodeError, TypedCode};
+use sealpost_protocol::wormhole::{CodeReadings, WormholeCode};
 use serde_json::json;
 
 use crate::failure::Failure;

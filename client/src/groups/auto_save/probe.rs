@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 
-use sealpost_engine::internal::{DRIVE_TIMEOUT, MountPoint, run_on_drive};
+use sealpost_engine::drive::{self, DRIVE_TIMEOUT, MountPoint};
 
 use super::problem::FolderProblem;
 use super::room::Room;
@@ -67,7 +67,7 @@ impl Probe {
             let _alive = alive;
             Ok(inspect(&folder, expected, &profile))
         };
-        let answer = blocking(|| run_on_drive(|silence| silence >= DRIVE_TIMEOUT, look)).await?;
+        let answer = blocking(|| drive::run(|silence| silence >= DRIVE_TIMEOUT, look)).await?;
         let first = self.silence.take().map_or(started, |silence| silence.first);
         Ok(answer.unwrap_or_else(|_| {
             self.silence = Some(Silence {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use sealpost_engine::internal::{free_bytes, is_on_same_drive};
+use sealpost_engine::drive::{free_bytes, is_on_same_drive};
 use sealpost_engine::transfer::{Failure, State, Status, Transfers, Wait};
 
 use crate::error::Error;

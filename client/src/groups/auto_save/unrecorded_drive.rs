@@ -8,9 +8,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
+use sealpost_engine::drive::MountPoint;
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::{MissingDrive, MountPoint};
-use sealpost_engine::transfer::Transfers;
+use sealpost_engine::transfer::{MissingDrive, Transfers};
 
 use crate::error::Error;
 use crate::profile::settings::AutoSave;

@@ -2,8 +2,7 @@
 //!
 //! Counting 50,000 unread messages takes longer than building the rest of the group's view.
 
-use sealpost_engine::core::history::UnreadFromPhones;
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{Engine, UnreadFromPhones};
 
 use super::Conversation;
 use crate::error::Error;

@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions, Spool, Transfers};
-use sealpost_protocol::internal::addressing::Addressing;
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::transfer::{EntrySet, FileOffer, Listing};
 
 use super::{Conversation, message_at};

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredMessage};
+use sealpost_engine::group::{PAGE_ROWS_MAX, StoredMessage};
 use sealpost_protocol::transfer::FileOffer;
 
 use super::Conversation;

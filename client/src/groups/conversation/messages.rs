@@ -1,14 +1,10 @@
 //! Sends and reads a group's messages, which are ordered by their arrival on this device.
 
-use sealpost_engine::system_rng;
-use sealpost_engine::core::conversation::ConversationError;
-use sealpost_engine::core::error::EngineError;
-use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::group::{ConversationError, Engine, StoredMessage};
+use sealpost_engine::{EngineError, system_rng};
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::Capabilities;
-use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::message_id::MessageId;
 
 use super::Conversation;
@@ -147,9 +143,7 @@ impl Conversation {
             (_, true) => ATTRIBUTE_BYTES_MAX,
             (_, false) => ATTRIBUTE_BYTES_MAX + to.add_to(&[]).len(),
         };
-        let written = AddressedMessages(engine)
-            .write(message, args.reply_to, to)
-            .await;
+        let written = engine.write_to(message, args.reply_to, to).await;
         let id = written.map_err(|error| not_sent(too_large(error, size, engine, reserved)))?;
         Ok(SentMessage { id: id.to_text() })
     }

@@ -2,8 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredMessage};
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{Engine, PAGE_ROWS_MAX, StoredMessage};
 use sealpost_protocol::transfer::{Entry, safe_name};
 
 use super::Files;

@@ -5,7 +5,7 @@ use std::io;
 use std::path::Path;
 
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError, Spool};
-use sealpost_protocol::internal::addressing::Addressing;
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::transfer::Thumbnail;
 

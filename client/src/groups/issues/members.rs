@@ -3,8 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_engine::core::contact::MemberIssue;
-use sealpost_engine::group::{Engine, IssueSummary};
+use sealpost_engine::group::{Engine, IssueSummary, MemberIssue};
 use sealpost_protocol::key::MemberId;
 
 use crate::error::ErrorArgument::{Number, Word};

@@ -4,9 +4,8 @@ use std::time::Duration;
 
 use futures_util::FutureExt as _;
 use futures_util::future::{OptionFuture, join_all, select_ok};
-use sealpost_engine::core::relay_list::{GroupRelay, GroupRelays, RelayKind};
 use sealpost_engine::core::status::{ConnectFailure, Connection};
-use sealpost_engine::group::Engine;
+use sealpost_engine::group::{Engine, GroupRelay, GroupRelays, RelayKind};
 use sealpost_engine::{net, probe_relay};
 use sealpost_protocol::address::RelayAddress;
 use tokio::time::{sleep, timeout};

@@ -1,11 +1,10 @@
 //! Converts the engine's list of relays, and its changes, to the API's types.
 
 use sealpost_engine::core::event::Member;
-use sealpost_engine::core::relay_list::{
-    GroupRelay, GroupRelays, ListedState, RelayKind, RemovalImpact,
-};
-use sealpost_engine::core::roster::{MemberChange, MemberChangeKind};
 use sealpost_engine::core::status::{ConnectFailure, Connection};
+use sealpost_engine::group::{
+    GroupRelay, GroupRelays, ListedState, MemberChange, MemberChangeKind, RelayKind, RemovalImpact,
+};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::MemberId;
 

@@ -1,11 +1,9 @@
 //! Builds a notification from what is stored at the moment of sending. Whatever was deleted, muted
 //! or unshared while it waited is therefore left out.
 
-use sealpost_engine::system_rng;
-use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::group::Engine;
-use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::group::{Engine, StoredMessage};
 use sealpost_engine::link::{LinkInfo, Links};
+use sealpost_engine::system_rng;
 use sealpost_protocol::link::feed::{PushOutcome, PushSettings, Show};
 use sealpost_protocol::web_push::{Notification, Post, PushHosts, Subscription};
 
@@ -108,10 +106,7 @@ impl Recipient<'_> {
             |row: &StoredMessage| self.phones.has_marked(self.links, &self.phone.name, row);
         rows.retain(|row| due.positions.contains(&row.position) && !is_own(row));
         let positions = rows.iter().map(|row| row.position).collect();
-        let addressed = AddressedMessages(engine)
-            .participants(positions)
-            .await
-            .ok()?;
+        let addressed = engine.participants(positions).await.ok()?;
         let read = self.phones.state().notifiers.read_in_window(&due.group);
         rows.retain(|row| row.position > read || addressed.contains_key(&row.position));
         Some(rows)

@@ -6,13 +6,11 @@ use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
 use futures_util::future::join3;
-use sealpost_engine::internal::post_with_answer;
-use sealpost_engine::internal::tasks::{idle, timeout};
 use sealpost_engine::link::{LinkContent, LinkName, Links, LinksError};
-use sealpost_engine::net::Posted;
-use sealpost_protocol::internal::TokenCache;
+use sealpost_engine::net::{Posted, post_with_answer};
+use sealpost_engine::tasks::{idle, timeout};
 use sealpost_protocol::link::feed::{NotificationAnswer, PushOutcome};
-use sealpost_protocol::web_push::Post;
+use sealpost_protocol::web_push::{Post, TokenCache};
 use tokio::sync::Notify;
 
 use super::content::Recipient;

@@ -2,8 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use sealpost_engine::internal::{ForCaller, Packed};
-use sealpost_engine::transfer::{FinishedSave, Item, Outgoing, Transfers};
+use sealpost_engine::transfer::{FinishedSave, ForCaller, Item, Outgoing, Packed, Transfers};
 
 use super::methods::{
     DESCRIBE_FILES, INSPECT_PATHS, InspectPaths, PackedThumbnail, READ_SAVES, RECORD_SAVE,

@@ -1,6 +1,6 @@
 //! Messages to and from one phone, and what the other phones are told.
 
-use sealpost_protocol::internal::addressing::ADDRESSEES_MAX;
+use sealpost_protocol::addressing::ADDRESSEES_MAX;
 use sealpost_protocol::name::DeviceName;
 use serde_json::{Value, json};
 

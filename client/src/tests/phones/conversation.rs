@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use rand_core::{Rng as _};
-use sealpost_engine::system_rng;
+use rand_core::Rng as _;
 use sealpost_engine::keys::KeyStore as _;
+use sealpost_engine::system_rng;
 use sealpost_protocol::label;
 use sealpost_protocol::link::feed::GROUPS_KEY;
 use sealpost_testkit::sqlcipher;

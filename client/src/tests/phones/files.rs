@@ -67,7 +67,9 @@ impl Upload {
                 content.fill(7);
                 Ok::<(), ChunkError>(())
             };
-            sealer.seal(index, &mut chunk, &mut system_rng(), read).unwrap();
+            sealer
+                .seal(index, &mut chunk, &mut system_rng(), read)
+                .unwrap();
             chunk
         });
         Self {

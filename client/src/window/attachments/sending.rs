@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_engine::system_rng;
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions};
-use sealpost_protocol::internal::addressing::Addressing;
+use sealpost_protocol::addressing::Addressing;
 
 use super::{Held, SEARCHED_FOLDER_BYTES_MAX, Source};
 use crate::context::Context;

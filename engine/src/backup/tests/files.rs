@@ -4,12 +4,12 @@ use sealpost_protocol::transfer::{
     ChunkSealer, Entry, FileOffer, Listing, TransferAccess, TransferSeed,
 };
 
-use crate::os::system_rng;
 use super::stopped::{made_by_hand, made_ready, message_part};
 use super::*;
 use crate::core::backup_record::{
     EndPart, GroupPart, Kind, MessagePart, ProfilePart, TombstonePart,
 };
+use crate::os::system_rng;
 use crate::profile::files_path;
 use crate::transfer::{TransferError, Transfers};
 
@@ -34,7 +34,9 @@ fn offer(position: u8) -> [Kind; 3] {
             Ok::<(), TransferError>(())
         };
         let mut chunk = Vec::new();
-        sealer.seal(index, &mut chunk, &mut system_rng(), fill).unwrap();
+        sealer
+            .seal(index, &mut chunk, &mut system_rng(), fill)
+            .unwrap();
         Kind::Chunk(chunk)
     };
     let message = MessagePart {

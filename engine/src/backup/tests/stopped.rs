@@ -141,7 +141,11 @@ async fn a_restore_that_is_killed_once_it_counts_is_whole_at_the_next_start() {
 pub(super) fn made_ready(home: &Home, profile: &Profile, file: &Path) -> Restored {
     let staging = Staging::start(profile, &*home.keys).unwrap();
     let opener = super::super::seal::Opener::start(fs::File::open(file).unwrap(), PASSPHRASE);
-    let filled = staging.fill(opener.unwrap(), &Progress::default(), &mut crate::os::system_rng());
+    let filled = staging.fill(
+        opener.unwrap(),
+        &Progress::default(),
+        &mut crate::os::system_rng(),
+    );
     let (restored, plan) = filled.unwrap();
     staging.make_ready(&plan).unwrap();
     std::mem::forget(staging);
@@ -171,7 +175,11 @@ async fn a_restore_beside_one_that_waits_fails_and_touches_nothing_of_it() {
     let keys = new.keys.len();
     let staging = Staging::start(&profile, &*new.keys).unwrap();
     let opener = super::super::seal::Opener::start(fs::File::open(&file).unwrap(), PASSPHRASE);
-    let filled = staging.fill(opener.unwrap(), &Progress::default(), &mut crate::os::system_rng());
+    let filled = staging.fill(
+        opener.unwrap(),
+        &Progress::default(),
+        &mut crate::os::system_rng(),
+    );
     let (restored, plan) = filled.unwrap();
     let outcome = staging.commit(&restored.groups, &plan);
     assert!(matches!(outcome, Err(BackupError::Unwritable(_))));

@@ -15,10 +15,12 @@ pub(crate) mod remedy;
 mod witnesses;
 
 pub use self::cause::{Cause, ClockOf, Door, MendedAt, Program};
-pub use self::clock::{CLOCK_OFF_MS, ClockFacts};
-pub use self::network::{InterfaceLook, Neighbour, NetworkFacts, Place, System};
-pub use self::port::{PortFact, most_telling};
-pub use self::remedy::{Mend, mends};
+pub(crate) use self::clock::{CLOCK_OFF_MS, ClockFacts};
+pub use self::network::System;
+pub(crate) use self::network::{InterfaceLook, Neighbour, NetworkFacts, Place};
+pub(crate) use self::port::{PortFact, most_telling};
+pub use self::remedy::Mend;
+pub(crate) use self::remedy::mends;
 pub use self::witnesses::ClockWitnesses;
 
 use self::cause::of_port;
@@ -153,7 +155,7 @@ impl From<ConnectFailure> for RelayStepFailure {
 
 /// What the test found, as far as it got.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Facts {
+pub(crate) struct Facts {
     /// The receive port.
     pub receive: PortFact,
     /// The push port.
@@ -180,7 +182,7 @@ impl Facts {
 
 /// The likely cause of a step that failed.
 #[must_use]
-pub fn diagnose(step: RelayStep, failure: RelayStepFailure, facts: &Facts) -> Cause {
+pub(crate) fn diagnose(step: RelayStep, failure: RelayStepFailure, facts: &Facts) -> Cause {
     use RelayStepFailure as Failed;
     match failure {
         Failed::ClockOff { ahead_ms, of } => Cause::ClockOff { ahead_ms, of },

@@ -77,7 +77,7 @@ impl RelayPlaces {
 
     /// What is remembered once the relay has proven itself at `address`.
     #[must_use]
-    pub fn moved_to(&self, address: &RelayAddress) -> Self {
+    pub(crate) fn moved_to(&self, address: &RelayAddress) -> Self {
         Self {
             given: self.given.clone(),
             found: (*address != self.given).then(|| address.clone()),

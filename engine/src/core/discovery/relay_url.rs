@@ -150,7 +150,7 @@ impl RelayUrl {
     /// # Errors
     ///
     /// The host of the relay can't be part of a URL.
-    pub fn https_of_relay(relay: &RelayAddress) -> Result<Self, RelayUrlError> {
+    pub(crate) fn https_of_relay(relay: &RelayAddress) -> Result<Self, RelayUrlError> {
         Ok(Self {
             is_tls: true,
             port: 443,

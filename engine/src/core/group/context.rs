@@ -1,6 +1,6 @@
 //! What every part of a [`Device`](super::device::Device) works with, and the ways to send.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 

@@ -26,7 +26,7 @@ mod options;
 /// The conversation state that the state machine keeps in memory.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
-pub struct Conversation {
+pub(crate) struct Conversation {
     /// The settings, saved by
     /// [`Change::ConversationSaved`](super::step::Change::ConversationSaved).
     pub options: Options,
@@ -106,7 +106,7 @@ impl Receipts {
 /// A message that has no row in the history: an action, or the offer of a history.
 #[derive(Clone)]
 #[non_exhaustive]
-pub struct HiddenMessage {
+pub(crate) struct HiddenMessage {
     /// The author or, for a history offer that this device sent, the recipient.
     pub member: Member,
     /// Whether this device sent it.
@@ -121,7 +121,7 @@ redacted_debug!(HiddenMessage(..));
 
 /// A notice about offered files that this device has sent or received.
 #[derive(Clone, Debug)]
-pub struct StoredFileNotice {
+pub(crate) struct StoredFileNotice {
     /// The other member or, for this device's own cancellation, this device.
     pub(crate) member: MemberId,
     pub(crate) notice: FileNotice,
@@ -132,7 +132,7 @@ pub struct StoredFileNotice {
 /// A member's receipt for some of this device's messages.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Confirmation {
+pub(crate) struct Confirmation {
     /// The member.
     pub member: MemberId,
     /// The messages' counters.
@@ -145,7 +145,7 @@ pub struct Confirmation {
 
 /// A sent message or action that can be resent if a receipt shows that it was lost.
 #[derive(Clone)]
-pub struct Resendable {
+pub(crate) struct Resendable {
     /// The position in the history, or `None` for a hidden message such as an action.
     pub position: Option<u64>,
     /// Its body, with all edits.

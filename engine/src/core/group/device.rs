@@ -63,7 +63,7 @@ mod sessions;
 mod tests;
 
 /// The state machine of one group on one device.
-pub struct Device {
+pub(crate) struct Device {
     cx: Context,
     relays: Relays,
     registrations: Registrations,
@@ -90,14 +90,14 @@ pub struct Device {
 
 /// Configuration that the caller supplies, as opposed to state loaded from the store.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Settings {
+pub(crate) struct Settings {
     /// The largest body that `send` accepts. It defaults to, and is capped at, [`BODY_BYTES_MAX`].
     pub max_payload_bytes: Option<usize>,
 }
 
 /// The reason why a [`Snapshot`] is inconsistent and can't be restored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-pub enum RestoreError {
+pub(crate) enum RestoreError {
     /// The stored phase is `Member` or `Ending`, but the membership rows are missing or invalid.
     #[error("the stored phase needs membership rows")]
     MembershipMissing,
@@ -121,7 +121,7 @@ impl Device {
     /// # Errors
     ///
     /// If the rows contradict each other.
-    pub fn restore(
+    pub(crate) fn restore(
         stored: Snapshot,
         settings: Settings,
         now_ms: u64,
@@ -176,7 +176,7 @@ impl Device {
 
     /// Moves in-memory state over from `last`, the machine that this one replaces. An open pairing
     /// window is kept only if the keys are unchanged and the current phase allows pairing.
-    pub fn take_over(&mut self, last: &mut Self) {
+    pub(crate) fn take_over(&mut self, last: &mut Self) {
         let cx = &mut self.cx;
         let is_joining = self.joining.is_active();
         self.invitations
@@ -191,38 +191,38 @@ impl Device {
 impl Device {
     /// Returns the device's membership status, such as joining, member or leaving.
     #[must_use]
-    pub const fn status(&self) -> Status {
+    pub(crate) const fn status(&self) -> Status {
         self.cx.phase().status()
     }
 
     /// Returns whether this device has never had other members and isn't joining a group. In that
     /// state, messages are only stored locally; see [`Device::handle_keep`].
     #[must_use]
-    pub const fn is_group_of_one(&self) -> bool {
+    pub(crate) const fn is_group_of_one(&self) -> bool {
         self.cx.lifecycle.is_group_of_one()
     }
 
     /// The secret keys of the identity in use.
     #[must_use]
-    pub const fn secrets(&self) -> &DeviceSecrets {
+    pub(crate) const fn secrets(&self) -> &DeviceSecrets {
         self.cx.identity.secrets()
     }
 
     /// The public keys of the identity in use.
     #[must_use]
-    pub const fn keys(&self) -> DeviceKeys {
+    pub(crate) const fn keys(&self) -> DeviceKeys {
         self.cx.identity.keys()
     }
 
     /// This device, under the name that the group knows it by.
     #[must_use]
-    pub fn me(&self) -> Member {
+    pub(crate) fn me(&self) -> Member {
         self.cx.me()
     }
 
     /// The largest body that `send` takes.
     #[must_use]
-    pub const fn max_payload_bytes(&self) -> usize {
+    pub(crate) const fn max_payload_bytes(&self) -> usize {
         self.body_bytes_max
     }
 }

@@ -15,7 +15,7 @@ mod naming;
 
 /// A sanitised group name and its version. The derived ordering decides which of two names wins.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct GroupName {
+pub(crate) struct GroupName {
     /// One more than the highest version that the renaming device knew. Version 0 marks a name left
     /// over from an earlier group, which loses to any name set in the current one.
     pub version: u64,
@@ -26,14 +26,14 @@ pub struct GroupName {
 impl GroupName {
     /// Sanitises a received name. Returns `None` if it is blank, too long or its version too high.
     #[must_use]
-    pub fn received(text: &str, version: u64) -> Option<Self> {
+    pub(crate) fn received(text: &str, version: u64) -> Option<Self> {
         Self::received_at(text, version, 0)
     }
 
     /// Like [`Self::received`], but the highest version grows by one each millisecond. With a
     /// fixed limit, a member could take the last version and make renaming impossible.
     #[must_use]
-    pub fn received_at(text: &str, version: u64, now_ms: u64) -> Option<Self> {
+    pub(crate) fn received_at(text: &str, version: u64, now_ms: u64) -> Option<Self> {
         let version_max = GROUP_NAME_VERSION_MAX.saturating_add(now_ms);
         let is_in_bounds = text.len() <= GROUP_NAME_BYTES_MAX && version <= version_max;
         let text = is_in_bounds.then(|| name::clean(text)).flatten()?;
@@ -42,7 +42,7 @@ impl GroupName {
 
     /// Creates the user's new name, which outranks `known`. Returns `None` if `text` is blank.
     #[must_use]
-    pub fn given(text: &str, known: Option<&Self>) -> Option<Self> {
+    pub(crate) fn given(text: &str, known: Option<&Self>) -> Option<Self> {
         let last = known.map_or(0, |known| known.version);
         let version = last.saturating_add(1);
         let text = name::clean(text)?;
@@ -51,7 +51,7 @@ impl GroupName {
 
     /// Resets the version to 0, which marks the name as left over from an earlier group.
     #[must_use]
-    pub fn left_over(self) -> Self {
+    pub(crate) fn left_over(self) -> Self {
         Self { version: 0, ..self }
     }
 }

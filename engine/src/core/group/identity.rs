@@ -1,6 +1,6 @@
 //! This device's keys and name, and the sequence numbers that it has used with those keys.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;

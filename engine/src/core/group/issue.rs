@@ -154,7 +154,7 @@ impl DeliveryIssue {
 
     /// Rebuilds a stored issue. Returns `None` if `code` is unknown or a required value is missing.
     #[must_use]
-    pub fn from_columns(
+    pub(crate) fn from_columns(
         code: &str,
         message: Option<MessageId>,
         version: Option<u32>,
@@ -229,7 +229,7 @@ impl SendFailure {
 
     /// Parses a name returned by [`Self::code`].
     #[must_use]
-    pub fn from_code(code: &str) -> Option<Self> {
+    pub(crate) fn from_code(code: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|failure| failure.code() == code)
     }
 }

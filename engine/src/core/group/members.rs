@@ -13,7 +13,7 @@ use super::event::Member;
 use super::membership::Membership;
 use super::step::{Change, Step};
 
-pub mod roster;
+pub(crate) mod roster;
 
 #[derive(Default)]
 pub(in crate::core) struct Members {
@@ -162,7 +162,8 @@ impl Members {
 
     /// Whether the member has announced every feature that this device relies on.
     pub(crate) fn is_current(&self, member: &SigningPublic) -> bool {
-        self.capabilities(member).is_some_and(Capabilities::is_current)
+        self.capabilities(member)
+            .is_some_and(Capabilities::is_current)
     }
 
     /// Whether the member sends receipts, if its announcement has arrived.

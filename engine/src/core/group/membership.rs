@@ -62,13 +62,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_protocol::internal::repair::short_id;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic, SigningSecret};
 use sealpost_protocol::manifest::{GroupId, Manifest, ManifestHash, Member, SignedManifest};
+use sealpost_protocol::repair::short_id;
 
 mod anchor;
 mod bound;
-mod change;
+pub(crate) mod change;
 mod cohesion;
 mod compaction;
 mod history;
@@ -81,13 +81,13 @@ mod roll;
 mod unconfirmed;
 mod view;
 
-pub use anchor::{has_room_before_anchor, is_anchor};
-pub use bound::BUFFERED_MANIFESTS_MAX;
-pub use change::{AdmissionDropReason, Attribution, MembershipChange, MembershipEffect};
+pub(crate) use anchor::{has_room_before_anchor, is_anchor};
+pub(crate) use bound::BUFFERED_MANIFESTS_MAX;
+pub(crate) use change::{AdmissionDropReason, Attribution, MembershipChange, MembershipEffect};
 pub use cohesion::Cohesion;
-pub use issue::{IssueError, Leave};
-pub use known::{KnownManifest, MembershipSnapshot, Tomb};
-pub use receive::ManifestRefused;
+pub(crate) use issue::{IssueError, Leave};
+pub(crate) use known::{KnownManifest, MembershipSnapshot, Tomb};
+pub(crate) use receive::ManifestRefused;
 
 use merge::MergeTimer;
 use view::Standing;
@@ -98,7 +98,7 @@ use view::Standing;
 /// `issue_*` methods take the user's commands. After each call, [`drain`](Self::drain) the machine,
 /// commit the changes, and then run the effects.
 #[derive(Clone, Debug)]
-pub struct Membership {
+pub(crate) struct Membership {
     me: DeviceKeys,
     /// The first manifest that this device held. It always equals `known.root()`.
     root: SignedManifest,
@@ -117,7 +117,7 @@ pub struct Membership {
 
 /// Why a [`Membership`] can't be restored from a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RestoreError {
+pub(crate) enum RestoreError {
     /// The snapshot lacks its root manifest.
     #[error("the first manifest of the group is missing")]
     RootMissing,
@@ -129,7 +129,7 @@ impl Membership {
     /// # Errors
     ///
     /// If the member list is not a valid one, as when two members share a key.
-    pub fn genesis(
+    pub(crate) fn genesis(
         group_id: GroupId,
         me: Member,
         first: Member,
@@ -149,7 +149,7 @@ impl Membership {
     ///
     /// `buffered` are the manifests, with their Envelope authors, that arrived before it.
     #[must_use]
-    pub fn anchored(
+    pub(crate) fn anchored(
         me: DeviceKeys,
         anchor: SignedManifest,
         buffered: Vec<(SigningPublic, SignedManifest)>,
@@ -167,7 +167,7 @@ impl Membership {
     /// # Errors
     ///
     /// If the snapshot lacks its root manifest.
-    pub fn restore(
+    pub(crate) fn restore(
         me: DeviceKeys,
         known: MembershipSnapshot,
         now_ms: u64,
@@ -207,7 +207,7 @@ impl Membership {
 
     /// Returns the pending changes to commit, and the effects to run after the commit.
     #[must_use]
-    pub fn drain(&mut self) -> (Vec<MembershipChange>, Vec<MembershipEffect>) {
+    pub(crate) fn drain(&mut self) -> (Vec<MembershipChange>, Vec<MembershipEffect>) {
         (
             std::mem::take(&mut self.changes),
             std::mem::take(&mut self.effects),
@@ -216,7 +216,7 @@ impl Membership {
 
     /// The current members. They include this device unless it is removed or unconfirmed.
     #[must_use]
-    pub const fn view(&self) -> &BTreeMap<SigningPublic, Member> {
+    pub(crate) const fn view(&self) -> &BTreeMap<SigningPublic, Member> {
         &self.standing.view
     }
 
@@ -224,25 +224,25 @@ impl Membership {
     ///
     /// An unlisted device that hasn't been removed holds its messages, as others would drop them.
     #[must_use]
-    pub fn is_listed(&self) -> bool {
+    pub(crate) fn is_listed(&self) -> bool {
         self.view().contains_key(&self.me.signing)
     }
 
     /// Whether a manifest removed this device, its own leave included.
     #[must_use]
-    pub fn is_removed(&self) -> bool {
+    pub(crate) fn is_removed(&self) -> bool {
         self.known.tombs.contains_key(&self.me.signing)
     }
 
     /// Whether this device left automatically, because it stayed unconfirmed for too long.
     #[must_use]
-    pub const fn gave_up(&self) -> bool {
+    pub(crate) const fn gave_up(&self) -> bool {
         self.gave_up
     }
 
     /// The current manifest: the highest-ranked one whose issuer is still a member.
     #[must_use]
-    pub fn current(&self) -> &SignedManifest {
+    pub(crate) fn current(&self) -> &SignedManifest {
         let winner = self.standing.winner;
         winner
             .and_then(|hash| self.known.manifest(&hash))
@@ -251,7 +251,7 @@ impl Membership {
 
     /// The highest-ranked manifest issued with authority, even if its issuer is no longer a member.
     #[must_use]
-    pub fn tip(&self) -> &SignedManifest {
+    pub(crate) fn tip(&self) -> &SignedManifest {
         let tip = self.standing.tip;
         tip.and_then(|hash| self.known.manifest(&hash))
             .unwrap_or(&self.root)
@@ -259,26 +259,26 @@ impl Membership {
 
     /// The group's id.
     #[must_use]
-    pub fn group_id(&self) -> GroupId {
+    pub(crate) fn group_id(&self) -> GroupId {
         self.root.group_id()
     }
 
     /// The unconfirmed keys: those that an accepted manifest lists, but that were neither admitted
     /// by a device with authority nor removed.
     #[must_use]
-    pub const fn limbo(&self) -> &BTreeSet<SigningPublic> {
+    pub(crate) const fn limbo(&self) -> &BTreeSet<SigningPublic> {
         &self.standing.unconfirmed
     }
 
     /// Whether an accepted manifest has ever listed `key`. Such a key may destroy the group.
     #[must_use]
-    pub fn has_ever_held(&self, key: &SigningPublic) -> bool {
+    pub(crate) fn has_ever_held(&self, key: &SigningPublic) -> bool {
         self.known.held.contains(key)
     }
 
     /// The durable state, with all changes so far applied.
     #[must_use]
-    pub const fn snapshot(&self) -> &MembershipSnapshot {
+    pub(crate) const fn snapshot(&self) -> &MembershipSnapshot {
         &self.known
     }
 

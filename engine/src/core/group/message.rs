@@ -41,7 +41,7 @@ impl Message {
 
 /// A new row of the message history. The store gives it its position.
 #[derive(Clone, PartialEq, Eq)]
-pub struct NewMessage {
+pub(crate) struct NewMessage {
     /// The Message ID; unique in the history.
     pub id: MessageId,
     /// Whether this device sent it.
@@ -66,7 +66,7 @@ redacted_debug!(NewMessage(..));
 
 /// The data needed to delete or resend a stored message.
 #[derive(Clone, PartialEq, Eq)]
-pub struct MessageHandle {
+pub(crate) struct MessageHandle {
     /// The message's position in the history.
     pub position: u64,
     /// The original message id, and the ids under which the message was resent.

@@ -23,7 +23,7 @@ pub(crate) mod backlog;
 mod contact;
 pub(super) mod holds;
 mod keeping;
-pub mod marks;
+pub(crate) mod marks;
 mod parking;
 pub(super) mod pusher;
 mod pushing;
@@ -220,7 +220,10 @@ impl Outbox {
             queued.is_some_and(|queued| is_expired(queued.kind, now_ms))
         };
         let copies = self.queues.iter().flat_map(|(noise, queue)| {
-            let expired = queue.copies.all_sync().filter(|sequence| has_expired(sequence));
+            let expired = queue
+                .copies
+                .all_sync()
+                .filter(|sequence| has_expired(sequence));
             expired
                 .filter(move |sequence| !queue.is_pushing(**sequence))
                 .map(|sequence| (*noise, *sequence))
@@ -283,9 +286,15 @@ impl Outbox {
                 sync: spared(queue),
                 ..Cursor::END
             };
-            let parked = queue.copies.parked.iter().filter(move |_| spared.sync < u64::MAX);
+            let parked = queue
+                .copies
+                .parked
+                .iter()
+                .filter(move |_| spared.sync < u64::MAX);
             let unspared = queue.copies.between(spared, Cursor::END);
-            unspared.chain(parked.copied()).map(|sequence| (*noise, sequence))
+            unspared
+                .chain(parked.copied())
+                .map(|sequence| (*noise, sequence))
         });
         let (copies, is_complete) = take_up_to(copies, self.removal_budget());
         self.removed = self.removed.saturating_add(copies.len());

@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::wrapper::{Encapsulation, Prekey, PrekeyId, PrekeySecret, PrekeyStatus};
 
@@ -37,7 +37,7 @@ const ENCAPSULATIONS_PER_RELAY_MAX: usize = 4;
 const ENCAPSULATIONS_MAX: usize = 32;
 
 /// The prekeys that this device has exchanged with each member.
-pub type Prekeys = BTreeMap<SigningPublic, Exchange>;
+pub(crate) type Prekeys = BTreeMap<SigningPublic, Exchange>;
 
 /// Whether the messages between this device and a member have forward secrecy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,7 +64,7 @@ pub enum Protection {
 /// The prekeys between this device and one member.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Exchange {
+pub(crate) struct Exchange {
     /// The prekey that the member should use.
     pub current: OwnPrekey,
     /// The secret that `current` has replaced, until the member confirms the replacement.
@@ -84,7 +84,7 @@ redacted_debug!(Exchange(..));
 /// A prekey of this device.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct OwnPrekey {
+pub(crate) struct OwnPrekey {
     /// The secret, which opens the member's wrappers.
     pub secret: PrekeySecret,
     /// The prekey's place among those for the member, counted from 1.
@@ -148,7 +148,7 @@ impl Exchange {
     }
 
     /// Returns the secrets that haven't been erased.
-    pub fn secrets(&self) -> impl Iterator<Item = &PrekeySecret> {
+    pub(crate) fn secrets(&self) -> impl Iterator<Item = &PrekeySecret> {
         std::iter::once(&self.current.secret).chain(&self.previous)
     }
 
@@ -241,12 +241,7 @@ impl Exchange {
 
     /// Replaces the current prekey if that is due, or if the member uses a lost one. Returns whether
     /// there is a new prekey to announce.
-    fn rotate(
-        &mut self,
-        activity: &mut Activity,
-        now_ms: u64,
-        rng: &mut impl CryptoRng,
-    ) -> bool {
+    fn rotate(&mut self, activity: &mut Activity, now_ms: u64, rng: &mut impl CryptoRng) -> bool {
         let is_long_ago = |at_ms: u64| at_ms.abs_diff(now_ms) >= RECOVERY_INTERVAL_MS;
         let last = match (activity.lost.take(), self.rotation_ms(activity, now_ms)) {
             (Some(lost), _) if activity.recovered_ms.is_none_or(is_long_ago) => {

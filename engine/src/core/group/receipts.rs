@@ -31,7 +31,7 @@ mod undelivered;
 /// The state of receipts in both directions, and of the member's clock. It is stored as one
 /// protobuf value.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Peer {
+pub(crate) struct Peer {
     #[prost(message, required, tag = "1")]
     incoming: Incoming,
     #[prost(message, required, tag = "2")]

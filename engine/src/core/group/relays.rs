@@ -21,8 +21,8 @@ use crate::core::timing::UNANNOUNCED_MEMBER_MS;
 mod choices;
 mod overview;
 mod registrations;
-pub mod relay_access;
-pub mod relay_list;
+pub(crate) mod relay_access;
+pub(crate) mod relay_list;
 mod routing;
 mod stated;
 mod statements;
@@ -272,7 +272,10 @@ impl Relays {
             .iter()
             .any(|relay| relay.state <= ListedState::Active);
         // A member that has announced nothing may have joined through any of the retired relays.
-        let has_unannounced = cx.members.others().any(|of| !cx.members.has_announced(&of.keys.signing));
+        let has_unannounced = cx
+            .members
+            .others()
+            .any(|of| !cx.members.has_announced(&of.keys.signing));
         let mut ended = BTreeMap::<ListedState, usize>::new();
         selected.retain(|relay| {
             if !relay.state.has_ended() || self.keeps_route(relay.key) {

@@ -12,7 +12,7 @@
 use std::collections::BTreeMap;
 
 use prost::Message as _;
-use sealpost_protocol::internal::signed_record::SignedRecord;
+use sealpost_protocol::signed_record::SignedRecord;
 
 pub(in crate::core) use self::comparisons::Comparisons;
 pub(in crate::core) use self::device_infos::DeviceInfos;
@@ -30,7 +30,7 @@ mod shared_state;
 
 /// What a device stores in order to compare and repair the group's state.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub struct RepairState {
+pub(crate) struct RepairState {
     peers: BTreeMap<u64, Peer>,
     pub(super) records: Records,
     pub(super) timer: Source,

@@ -18,9 +18,9 @@ use super::step::{Change, PushOutcome, SessionId};
 use crate::core::status::{ConnectFailure, Connection, Phase};
 
 mod absence;
-pub mod catch_up;
+pub(crate) mod catch_up;
 mod connections;
-pub mod run_marker;
+pub(crate) mod run_marker;
 
 pub(in crate::core) struct Sessions {
     receiving: Receiving,

@@ -42,7 +42,7 @@ use crate::core::status::Phase;
 
 /// The output of one drain of the state machine: database writes, and effects to run after them.
 #[derive(Debug, Default)]
-pub struct Step {
+pub(crate) struct Step {
     /// What to write, in this order, in one transaction.
     pub changes: Vec<Change>,
     /// What to do after the commit, in this order.
@@ -52,7 +52,7 @@ pub struct Step {
 impl Step {
     /// Whether there is nothing to write and nothing to do.
     #[must_use]
-    pub const fn is_empty(&self) -> bool {
+    pub(crate) const fn is_empty(&self) -> bool {
         self.changes.is_empty() && self.effects.is_empty()
     }
 
@@ -135,14 +135,14 @@ impl Step {
 
     /// Whether the step replaces the device's keys, which requires new sessions with the relay.
     #[must_use]
-    pub fn restarts_identity(&self) -> bool {
+    pub(crate) fn restarts_identity(&self) -> bool {
         let restarts = |effect: &Effect| matches!(effect, Effect::RestartIdentity);
         self.effects.iter().any(restarts)
     }
 }
 
 /// One durable write.
-pub enum Change {
+pub(crate) enum Change {
     /// Saves the phase. A phase with a group also sets [`Snapshot::was_member`] permanently.
     PhaseSaved(Phase),
     /// Saves whether the user has asked to leave, but the manifest for that can't be issued yet.
@@ -322,7 +322,7 @@ redacted_debug!(
 
 /// An action that the shell performs after the step's changes have been committed.
 #[derive(Debug)]
-pub enum Effect {
+pub(crate) enum Effect {
     /// Emit an event to the listeners.
     Tell(Event),
     /// Report a delivery issue to the listeners. The same step usually stores the issue, but not if
@@ -364,7 +364,7 @@ pub enum Effect {
 
 /// Envelopes to push for one recipient to one relay, in order.
 #[derive(Debug)]
-pub struct PushBatch {
+pub(crate) struct PushBatch {
     /// The relay's key.
     pub relay: NoisePublic,
     /// One push, or several if the relay is known to take ordered batches.
@@ -373,23 +373,23 @@ pub struct PushBatch {
 
 /// Identifies a Receive Session. The shell assigns increasing numbers and never reuses one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct SessionId(pub u64);
+pub(crate) struct SessionId(pub u64);
 
 /// Identifies a push. It is unique within one instance of the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct PushId(pub u64);
+pub(crate) struct PushId(pub u64);
 
 impl PushId {
     /// The id shared by all best-effort pushes, such as receipts, which bypass the outbox.
-    pub const UNTRACKED: Self = Self(0);
+    pub(crate) const UNTRACKED: Self = Self(0);
 }
 
 /// Identifies one call of the message handler within one instance of the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct HandlerRun(pub u64);
+pub(crate) struct HandlerRun(pub u64);
 
 /// One envelope to push. Pushes of one step may all travel in one Push Session.
-pub struct Push {
+pub(crate) struct Push {
     /// Identifies the push when its outcome is reported.
     pub id: PushId,
     /// The key of the inbox that receives the envelope.
@@ -402,7 +402,7 @@ redacted_debug!(Push { id });
 
 /// How a push ended. Every push gets exactly one outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PushOutcome {
+pub(crate) enum PushOutcome {
     /// The relay answered Ack: the blob is durable there.
     Stored,
     /// The relay answered with a refusal.
@@ -420,7 +420,7 @@ pub enum PushOutcome {
 
 /// The inputs for deriving the pairing words, which users compare to verify each other's keys.
 #[derive(Debug)]
-pub struct WordsRequest {
+pub(crate) struct WordsRequest {
     /// The request or join that the words belong to.
     pub target: WordsTarget,
     /// The keys of the inviting device.
@@ -433,7 +433,7 @@ pub struct WordsRequest {
 
 /// The pairing attempt for which pairing words are computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum WordsTarget {
+pub(crate) enum WordsTarget {
     /// Another device's request to join through this device's pairing window.
     Request(JoinRequestId),
     /// This device's own join. The number distinguishes it from earlier attempts.
@@ -441,7 +441,7 @@ pub enum WordsTarget {
 }
 
 /// The stored state from which the state machine is rebuilt after a restart.
-pub struct Snapshot {
+pub(crate) struct Snapshot {
     /// The device's current secret keys.
     pub secrets: DeviceSecrets,
     /// The device's own name.
@@ -494,7 +494,7 @@ redacted_debug!(Snapshot { phase });
 
 /// A join in progress. It ends once the device is admitted **and** the user confirms the words.
 #[derive(Clone, Debug)]
-pub struct JoinRecord {
+pub(crate) struct JoinRecord {
     /// The admitter's keys from the token: the only anchor of trust.
     pub admitter: DeviceKeys,
     /// The pairing secret from the token.
@@ -509,7 +509,7 @@ pub struct JoinRecord {
 
 /// A manifest that arrived while this device was still waiting for its admission.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BufferedManifest {
+pub(crate) struct BufferedManifest {
     /// The device that sent the manifest, which may differ from the one that signed it.
     pub author: SigningPublic,
     /// The manifest.
@@ -535,7 +535,7 @@ pub struct MembershipNote {
 
 /// The metadata of a message in the outbox.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OutboxMessage {
+pub(crate) struct OutboxMessage {
     /// Its sequence number; the key of the row.
     pub sequence: u64,
     /// The message's type.
@@ -549,7 +549,7 @@ pub struct OutboxMessage {
 
 /// The type of an outbox message, which determines its timestamp and whether it expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum OutboxKind {
+pub(crate) enum OutboxKind {
     /// A request to join. It gets a new timestamp each time it is sealed, and never expires.
     Pair,
     /// An application message. It keeps the timestamp of its `send`, and expires 30 days later.
@@ -565,13 +565,13 @@ pub enum OutboxKind {
 
 /// The body of a message in the outbox.
 #[derive(Clone, PartialEq, Eq)]
-pub struct OutboxBody(pub Vec<u8>);
+pub(crate) struct OutboxBody(pub Vec<u8>);
 
 redacted_debug!(OutboxBody(..));
 
 /// One copy of a message for one recipient. Its key is (sequence, recipient's noise key).
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OutboxEntry {
+pub(crate) struct OutboxEntry {
     /// The message's sequence number.
     pub sequence: u64,
     /// The recipient's keys.
@@ -580,7 +580,7 @@ pub struct OutboxEntry {
 
 /// A blob of a newer End-to-End Version that was left on the relay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct HeldBlob {
+pub(crate) struct HeldBlob {
     /// SHA-256 of the envelope: stable across re-deliveries and restarts.
     pub digest: [u8; 32],
     /// The protocol version that the envelope declares.
@@ -592,7 +592,7 @@ pub struct HeldBlob {
 }
 
 /// Read access to stored data that the machine doesn't cache. Results must reflect every commit.
-pub trait Lookup {
+pub(crate) trait Lookup {
     /// Returns whether the message is in the deduplication table.
     ///
     /// # Errors
@@ -673,7 +673,7 @@ pub trait Lookup {
 
 /// The parts of a stored message that are compared to distinguish a duplicate from a reused id.
 #[derive(Clone, PartialEq, Eq)]
-pub struct StoredContent {
+pub(crate) struct StoredContent {
     /// When the author says it was sent.
     pub sent_at_ms: u64,
     /// The body.
@@ -685,7 +685,7 @@ redacted_debug!(StoredContent(..));
 /// The store couldn't be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the store can't be read")]
-pub struct LookupError;
+pub(crate) struct LookupError;
 
 #[cfg(test)]
 mod tests {

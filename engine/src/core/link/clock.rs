@@ -6,7 +6,7 @@ use super::timing;
 
 /// By how much the clock jumped, against the time that this process counted itself.
 #[derive(Clone, Copy, Debug)]
-pub struct ClockJump {
+pub(crate) struct ClockJump {
     /// Forward, or back where it is negative, in ms.
     pub by_ms: i64,
     /// What it shows now, in Unix ms.

@@ -4,7 +4,7 @@ use super::timing;
 
 /// How a link stands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct LinkCondition {
+pub(crate) struct LinkCondition {
     /// The other device hasn't fetched for a while: its direction is full.
     pub is_blocked: bool,
     /// Since when nothing shows that the other device still has the link, in Unix ms: the
@@ -36,7 +36,7 @@ pub struct LinkCondition {
 impl LinkCondition {
     /// Whether to ask the person if the link shall go: unconfirmed for seven days.
     #[must_use]
-    pub fn is_unpair_offered(&self, now_ms: u64) -> bool {
+    pub(crate) fn is_unpair_offered(&self, now_ms: u64) -> bool {
         self.unconfirmed_since_ms
             .is_some_and(|since_ms| now_ms.saturating_sub(since_ms) >= timing::UNCONFIRMED_OFFER_MS)
     }
@@ -44,7 +44,7 @@ impl LinkCondition {
 
 /// What keeps a link from working.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LinkError {
+pub(crate) enum LinkError {
     /// Another token owns the mailbox: an error of the pairing. The link stands still.
     WrongToken,
     /// The relay doesn't take the token as one. The link stands still.
@@ -60,13 +60,13 @@ pub enum LinkError {
 impl LinkError {
     /// Whether nothing is tried any more in this run.
     #[must_use]
-    pub const fn stops(self) -> bool {
+    pub(crate) const fn stops(self) -> bool {
         matches!(self, Self::WrongToken | Self::Unauthorized | Self::Refused)
     }
 
     /// A stable code for texts and `--json`.
     #[must_use]
-    pub const fn code(self) -> &'static str {
+    pub(crate) const fn code(self) -> &'static str {
         match self {
             Self::WrongToken => "wrongToken",
             Self::Unauthorized => "unauthorized",
@@ -79,7 +79,7 @@ impl LinkError {
 
 /// How far a row of the outbox is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RowProgress {
+pub(crate) enum RowProgress {
     /// It waits here.
     Queued,
     /// The relay has it.

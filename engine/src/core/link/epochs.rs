@@ -35,7 +35,7 @@ pub(super) struct Epochs {
 impl Link {
     /// Offers to move the keys forward, as the page for phones does. Without this call, a machine
     /// only answers such an offer. An unanswered offer isn't stored.
-    pub fn announce_epochs(&mut self) {
+    pub(crate) fn announce_epochs(&mut self) {
         if self.epochs.agreement == Agreement::Silent {
             self.epochs.agreement = Agreement::Offered;
             self.owe_epochs();
@@ -44,14 +44,14 @@ impl Link {
 
     /// Returns the keys if they have changed. Commit them with the step of [`Link::drain`], in
     /// place of the link key or the previous keys, and use [`Link::resume`] from then on.
-    pub fn drain_keys(&mut self) -> Option<LinkKeys> {
+    pub(crate) fn drain_keys(&mut self) -> Option<LinkKeys> {
         let is_unsaved = std::mem::take(&mut self.epochs.is_unsaved);
         (is_unsaved && !self.is_over).then(|| self.keys.clone())
     }
 
     /// Whether the keys of both directions have begun to move, or why not.
     #[must_use]
-    pub fn protection(&self) -> Protection {
+    pub(crate) fn protection(&self) -> Protection {
         if self.read_epoch() > 0 && self.write_epoch() > 0 {
             Protection::Protected
         } else if self.has_epochs() || self.row.last_contact_ms.is_none() {

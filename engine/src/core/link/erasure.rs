@@ -3,7 +3,7 @@
 //! Processes one row of the erase queue: sends the `bye`, then erases the mailbox, retrying for 30
 //! days. The `bye` was sealed before the link's key was deleted, so that key isn't needed.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 use super::clock::ClockJump;
 use super::retry::Verdict;
@@ -12,7 +12,7 @@ use super::timing;
 use crate::core::backoff::Backoff;
 
 /// One erasure under way.
-pub struct Erasure {
+pub(crate) struct Erasure {
     row: EraseRow,
     has_sent_bye: bool,
     asked: Option<RequestId>,
@@ -26,7 +26,7 @@ pub struct Erasure {
 impl Erasure {
     /// Begins.
     #[must_use]
-    pub fn start(row: EraseRow, now_ms: u64) -> Self {
+    pub(crate) fn start(row: EraseRow, now_ms: u64) -> Self {
         let mut erasure = Self {
             has_sent_bye: row.bye.is_none(),
             row,
@@ -42,7 +42,7 @@ impl Erasure {
     }
 
     /// The relay answered, or didn't.
-    pub fn handle_answer(
+    pub(crate) fn handle_answer(
         &mut self,
         id: RequestId,
         answer: Answer,
@@ -73,7 +73,7 @@ impl Erasure {
     }
 
     /// The network is back, or a time that [`Erasure::next_timer`] named has come.
-    pub fn handle_timer(&mut self, now_ms: u64, is_online_again: bool) {
+    pub(crate) fn handle_timer(&mut self, now_ms: u64, is_online_again: bool) {
         if is_online_again || now_ms < self.now_ms {
             self.retry.hurry();
         }
@@ -82,7 +82,7 @@ impl Erasure {
     }
 
     /// The clock was set: the row is as old as before.
-    pub fn handle_clock_jump(&mut self, jump: ClockJump) {
+    pub(crate) fn handle_clock_jump(&mut self, jump: ClockJump) {
         if jump.is_far() && !self.is_over {
             self.row.queued_ms = jump.rebase(self.row.queued_ms);
             let row = self.row.clone();
@@ -120,13 +120,13 @@ impl Erasure {
     }
 
     /// What to write and what to do since the last drain.
-    pub fn drain(&mut self) -> LinkStep {
+    pub(crate) fn drain(&mut self) -> LinkStep {
         std::mem::take(&mut self.step)
     }
 
     /// When [`Erasure::handle_timer`] is to be called, in Unix ms.
     #[must_use]
-    pub fn next_timer(&self) -> Option<u64> {
+    pub(crate) fn next_timer(&self) -> Option<u64> {
         let is_waiting = !self.is_over && self.asked.is_none();
         is_waiting.then(|| self.retry.until(self.now_ms).unwrap_or(self.now_ms))
     }

@@ -6,7 +6,7 @@
 //! Invariants: a step's writes commit before its request is sent; each process claims the mailbox
 //! before any other request; a link that has ended does nothing more.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::limit::{LINK_BODY_BYTES_MAX, LINK_COLLAPSE_BYTES_MAX};
 use sealpost_protocol::link::key::{LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
@@ -28,7 +28,7 @@ use super::watching::Watch;
 use crate::core::backoff::Backoff;
 
 /// The machine of one link.
-pub struct Link {
+pub(crate) struct Link {
     pub(super) role: Role,
     pub(super) keys: LinkKeys,
     pub(super) epochs: Epochs,
@@ -92,7 +92,7 @@ pub(super) enum Asked {
 
 /// Why something isn't queued.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum QueueError {
+pub(crate) enum QueueError {
     /// The body, or the key of the state, is too long.
     #[error("a link's message is too long")]
     TooLarge,
@@ -110,7 +110,7 @@ const CLOCK_STEP_MS: u64 = 60_000;
 impl Link {
     /// Builds the machine from what is stored. It does nothing before [`Link::start`].
     #[must_use]
-    pub fn restore(snapshot: LinkSnapshot, now_ms: u64) -> Self {
+    pub(crate) fn restore(snapshot: LinkSnapshot, now_ms: u64) -> Self {
         let keys = LinkKeys::derive(&snapshot.key, &snapshot.id);
         let tables = LinkTables::new(
             snapshot.role,
@@ -123,7 +123,7 @@ impl Link {
 
     /// Like [`Link::restore`], for a link whose keys came from [`Link::drain_keys`].
     #[must_use]
-    pub fn resume(keys: LinkKeys, tables: LinkTables, now_ms: u64) -> Self {
+    pub(crate) fn resume(keys: LinkKeys, tables: LinkTables, now_ms: u64) -> Self {
         let mut link = Self::new(keys, tables, now_ms);
         link.epochs.agreement = Agreement::Agreed;
         link
@@ -179,7 +179,7 @@ impl Link {
     }
 
     /// Begins: claims, fetches, sends.
-    pub fn start(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn start(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         self.pump(now_ms, rng);
     }
@@ -190,7 +190,7 @@ impl Link {
     /// # Errors
     ///
     /// Nothing was queued.
-    pub fn queue(
+    pub(crate) fn queue(
         &mut self,
         (kind, body): (RowKind, Vec<u8>),
         id: Option<PayloadId>,
@@ -226,7 +226,7 @@ impl Link {
     /// # Errors
     ///
     /// [`QueueError::TooLarge`].
-    pub fn overwrite(&mut self, id: &PayloadId, body: &[u8]) -> Result<(), QueueError> {
+    pub(crate) fn overwrite(&mut self, id: &PayloadId, body: &[u8]) -> Result<(), QueueError> {
         if body.len() > LINK_BODY_BYTES_MAX {
             return Err(QueueError::TooLarge);
         }
@@ -235,14 +235,14 @@ impl Link {
     }
 
     /// The network is back, or the person wants it now.
-    pub fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         self.hurry();
         self.pump(now_ms, rng);
     }
 
     /// Somebody looks, or nobody does any more. Somebody does at first.
-    pub fn set_visible(&mut self, is_visible: bool, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn set_visible(&mut self, is_visible: bool, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         if is_visible && !self.is_visible {
             self.hurry();
@@ -261,7 +261,7 @@ impl Link {
     }
 
     /// A time that [`Link::next_timer`] named has come.
-    pub fn handle_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         for id in self.outbox.expired(now_ms) {
             let reason = RowFailure::Expired;
@@ -289,7 +289,7 @@ impl Link {
 
     /// The clock was set, or the computer slept. Has to come before [`Link::handle_timer`] hears
     /// of the new time.
-    pub fn handle_clock_jump(&mut self, jump: ClockJump) {
+    pub(crate) fn handle_clock_jump(&mut self, jump: ClockJump) {
         self.enter(jump.now_ms);
         if jump.is_far() {
             self.outbox.rebase(jump, &mut self.step);
@@ -304,7 +304,7 @@ impl Link {
     }
 
     /// The relay answered, or didn't.
-    pub fn handle_answer(
+    pub(crate) fn handle_answer(
         &mut self,
         id: RequestId,
         answer: Answer,
@@ -499,7 +499,7 @@ impl Link {
 
     /// The person unpairs: everything of the link goes, whether the relay can be reached or
     /// not. What is left to do, without the key, is in the erase queue.
-    pub fn unpair(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn unpair(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         if self.is_over {
             return;
@@ -619,7 +619,7 @@ impl Link {
     }
 
     /// What to write and what to do since the last drain.
-    pub fn drain(&mut self) -> LinkStep {
+    pub(crate) fn drain(&mut self) -> LinkStep {
         let mut step = std::mem::take(&mut self.step);
         if std::mem::take(&mut self.is_row_changed) && !self.is_over {
             step.changes.push(LinkChange::RowSaved(self.row));
@@ -633,7 +633,7 @@ impl Link {
 
     /// When [`Link::handle_timer`] is to be called, in Unix ms; a time that is over means now.
     #[must_use]
-    pub fn next_timer(&self) -> Option<u64> {
+    pub(crate) fn next_timer(&self) -> Option<u64> {
         if self.is_over {
             return None;
         }
@@ -659,7 +659,7 @@ impl Link {
 
     /// How the link stands.
     #[must_use]
-    pub fn condition(&self) -> LinkCondition {
+    pub(crate) fn condition(&self) -> LinkCondition {
         LinkCondition {
             is_blocked: self.sending.blocked_until_ms.is_some(),
             unconfirmed_since_ms: self.row.unconfirmed_since_ms,
@@ -676,7 +676,7 @@ impl Link {
     }
 
     /// What waits for the other device, oldest first, and how far it is.
-    pub fn outbox(&self) -> impl Iterator<Item = (PayloadId, RowProgress)> {
+    pub(crate) fn outbox(&self) -> impl Iterator<Item = (PayloadId, RowProgress)> {
         self.outbox.rows().map(|row| {
             let progress = match row.stored {
                 None => RowProgress::Queued,
@@ -689,7 +689,7 @@ impl Link {
 
     /// The link's mailbox, the token for it, and the keys of the current epochs.
     #[must_use]
-    pub const fn keys(&self) -> &LinkKeys {
+    pub(crate) const fn keys(&self) -> &LinkKeys {
         &self.keys
     }
 }

@@ -3,7 +3,7 @@
 //! It is random, never sent, and unrelated to the link's key or id, so it can safely appear on a
 //! command line or in an event.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 /// Characters of a name.
 const CHARS: usize = 12;
@@ -46,7 +46,7 @@ redacted_debug!(LinkName);
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha20Rng;
-    use rand_core::{SeedableRng};
+    use rand_core::SeedableRng;
 
     use super::*;
 

@@ -19,11 +19,11 @@
 mod a;
 mod b;
 mod mail;
-pub mod step;
+pub(crate) mod step;
 #[cfg(test)]
 mod tests;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::limit::LINK_PAIRING_MS;
 use sealpost_protocol::link::code::PairingCode;
 use sealpost_protocol::link::key::{LinkId, LinkKey, LinkKeys, Role};
@@ -43,12 +43,11 @@ use super::step::{
 use super::timing;
 use crate::core::backoff::Backoff;
 
-pub use step::{
-    PairingEffect, PairingFailure, PairingMailbox, PairingPhase, PairingStep, PairingView,
-};
+pub(crate) use step::{PairingEffect, PairingMailbox, PairingStep, PairingView};
+pub use step::{PairingFailure, PairingPhase};
 
 /// The machine of one pairing.
-pub struct LinkPairing {
+pub(crate) struct LinkPairing {
     role: Role,
     key: LinkKey,
     id: LinkId,
@@ -100,7 +99,7 @@ enum Asked {
 impl LinkPairing {
     /// A's side: makes the mailbox of a code that this device shows.
     #[must_use]
-    pub fn show(
+    pub(crate) fn show(
         (key, id): (LinkKey, LinkId),
         my_name: &str,
         now_ms: u64,
@@ -113,7 +112,7 @@ impl LinkPairing {
     /// B's side: joins with a code. The time in the code isn't looked at: A's clock, or this
     /// one, may be wrong, and A takes its code back by erasing.
     #[must_use]
-    pub fn join(
+    pub(crate) fn join(
         code: &PairingCode,
         (my_name, my_platform): (&str, &str),
         now_ms: u64,
@@ -175,7 +174,7 @@ impl LinkPairing {
     }
 
     /// The relay answered, or didn't.
-    pub fn handle_answer(
+    pub(crate) fn handle_answer(
         &mut self,
         id: RequestId,
         answer: Answer,
@@ -249,7 +248,12 @@ impl LinkPairing {
     }
 
     /// The watch on the code's mailbox saw something.
-    pub fn handle_watch(&mut self, event: WatchEvent, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_watch(
+        &mut self,
+        event: WatchEvent,
+        now_ms: u64,
+        rng: &mut impl CryptoRng,
+    ) {
         if !self.enter(now_ms) || !self.is_watching {
             return;
         }
@@ -274,14 +278,14 @@ impl LinkPairing {
     }
 
     /// A time that [`LinkPairing::next_timer`] named has come.
-    pub fn handle_timer(&mut self, now_ms: u64) {
+    pub(crate) fn handle_timer(&mut self, now_ms: u64) {
         if self.enter(now_ms) {
             self.pump(now_ms);
         }
     }
 
     /// The network is back, or the person wants it now.
-    pub fn handle_online(&mut self, now_ms: u64) {
+    pub(crate) fn handle_online(&mut self, now_ms: u64) {
         if self.enter(now_ms) {
             self.retry.hurry();
             self.watch_retry.hurry();
@@ -291,7 +295,7 @@ impl LinkPairing {
     }
 
     /// The person says that both screens show the same digits. Nothing where there are none.
-    pub fn confirm(&mut self, now_ms: u64) {
+    pub(crate) fn confirm(&mut self, now_ms: u64) {
         if !self.enter(now_ms) || self.phase != PairingPhase::Comparing {
             return;
         }
@@ -305,14 +309,14 @@ impl LinkPairing {
     }
 
     /// The person cancels, or says that the digits differ.
-    pub fn cancel(&mut self, now_ms: u64) {
+    pub(crate) fn cancel(&mut self, now_ms: u64) {
         if self.enter(now_ms) {
             self.fail(PairingFailure::Cancelled);
         }
     }
 
     /// A: the new link accepted its first envelope, so the other device has come over.
-    pub fn handle_link_heard(&mut self, now_ms: u64) {
+    pub(crate) fn handle_link_heard(&mut self, now_ms: u64) {
         if self.enter(now_ms) && self.phase == PairingPhase::Finishing {
             self.end(PairingPhase::Done);
         }
@@ -340,7 +344,7 @@ impl LinkPairing {
 
     /// Whether it is over, one way or the other.
     #[must_use]
-    pub const fn is_over(&self) -> bool {
+    pub(crate) const fn is_over(&self) -> bool {
         matches!(self.phase, PairingPhase::Done | PairingPhase::Failed(_))
     }
 
@@ -385,13 +389,7 @@ impl LinkPairing {
     }
 
     /// What arrived from the other side, authentic and in order.
-    fn take_payload(
-        &mut self,
-        kind: Kind,
-        id: PayloadId,
-        body: &[u8],
-        rng: &mut impl CryptoRng,
-    ) {
+    fn take_payload(&mut self, kind: Kind, id: PayloadId, body: &[u8], rng: &mut impl CryptoRng) {
         match (&self.side, kind) {
             (_, Kind::Bye) => self.fail(PairingFailure::PeerCancelled),
             (Side::A(_), Kind::Hello) => self.take_hello(id, body, rng),
@@ -462,13 +460,13 @@ impl LinkPairing {
     }
 
     /// What to write and what to do since the last drain.
-    pub fn drain(&mut self) -> PairingStep {
+    pub(crate) fn drain(&mut self) -> PairingStep {
         std::mem::take(&mut self.step)
     }
 
     /// When [`LinkPairing::handle_timer`] is to be called, in Unix ms.
     #[must_use]
-    pub fn next_timer(&self) -> Option<u64> {
+    pub(crate) fn next_timer(&self) -> Option<u64> {
         if self.is_over() {
             return None;
         }
@@ -484,7 +482,7 @@ impl LinkPairing {
 
     /// What to show.
     #[must_use]
-    pub fn view(&self) -> PairingView {
+    pub(crate) fn view(&self) -> PairingView {
         PairingView {
             phase: self.phase,
             digits: self.rotation.as_ref().map(Rotation::digits),
@@ -498,7 +496,7 @@ impl LinkPairing {
     /// What follows from the key of one of its mailboxes; that of the link is known only once
     /// the pairing made it.
     #[must_use]
-    pub const fn keys(&self, mailbox: PairingMailbox) -> Option<&LinkKeys> {
+    pub(crate) const fn keys(&self, mailbox: PairingMailbox) -> Option<&LinkKeys> {
         match mailbox {
             PairingMailbox::Code => Some(&self.keys),
             PairingMailbox::Link => self.new_keys.as_ref(),

@@ -36,7 +36,7 @@ pub(crate) mod states;
 #[cfg(test)]
 mod tests;
 
-pub use check::{Current, HELD_MAX, checked, held, tag};
+pub use check::{Current, checked, held, tag};
 pub use conversation::{Verdict, judge};
 pub use files::{FileAction, read_files};
 pub use page::{
@@ -60,8 +60,8 @@ pub const HISTORY_MESSAGES_MAX: usize = 50;
 
 /// How many rows may wait to be collected before states are held back: half of the slots, so
 /// that answers always find room.
-pub const ROWS_MAX: usize = 32;
+pub(crate) const ROWS_MAX: usize = 32;
 
 /// How many states of one kind may wait to be collected. A phone that looks says every five
 /// seconds what it has; in between, one that is live gets this many.
-pub const ROWS_OF_A_KEY_MAX: usize = 6;
+pub(crate) const ROWS_OF_A_KEY_MAX: usize = 6;

@@ -4,7 +4,7 @@
 //! position moves only past what was authenticated. The headers of the first page show whether the
 //! mailbox was restarted, which saves a HEAD request.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::limit::{LINK_LAST_MAX, LINK_SEQUENCE_MAX};
 use sealpost_protocol::link::envelope::{self, OpenError};
 use sealpost_protocol::link::payload::{Ack, Kind, Payload};
@@ -190,7 +190,7 @@ impl Link {
     }
 
     /// A person has seen that `count` envelopes were passed over; what came since is still told.
-    pub fn note_passed_over(&mut self, count: u64) {
+    pub(crate) fn note_passed_over(&mut self, count: u64) {
         self.row.passed_over = self.row.passed_over.saturating_sub(count);
         if self.row.passed_over == 0 {
             self.row.passed_over_ms = None;
@@ -202,7 +202,7 @@ impl Link {
     /// How much of what arrived the app hasn't handled. Beyond
     /// [`timing::UNHANDLED_ROWS_MAX`] no more is fetched: what comes stays at the relay, and
     /// nothing is lost.
-    pub fn set_unhandled(&mut self, count: u64, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn set_unhandled(&mut self, count: u64, now_ms: u64, rng: &mut impl CryptoRng) {
         let is_behind = count >= timing::UNHANDLED_ROWS_MAX;
         if std::mem::replace(&mut self.is_behind, is_behind) != is_behind {
             self.is_condition_changed = true;

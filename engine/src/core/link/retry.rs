@@ -3,7 +3,7 @@
 //! Owns the [`Verdict`]s and the jitter of a link's backoff. Every request is safe to repeat, so no
 //! verdict is needed for "it may have happened".
 
-use rand_core::{Rng};
+use rand_core::Rng;
 
 use super::step::{Answer, Done, RefusedError};
 use super::timing;
@@ -95,7 +95,7 @@ fn below(most: u64, rng: &mut impl Rng) -> u64 {
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha12Rng;
-    use rand_core::{SeedableRng};
+    use rand_core::SeedableRng;
 
     use super::super::step::Refused;
     use super::*;

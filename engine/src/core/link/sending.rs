@@ -4,7 +4,7 @@
 //! same bytes and number; a pending envelope is dropped as soon as another outbox row is next; a
 //! full mailbox is never retried in a busy loop.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::limit::LINK_LAST_MAX;
 use sealpost_protocol::link::envelope;
 use sealpost_protocol::link::payload::{Ack, Header, Kind, Payload, PayloadId};
@@ -147,13 +147,7 @@ impl Link {
     }
 
     /// Puts what is pending for this owner, sealing it first where nothing is.
-    fn put(
-        &mut self,
-        owner: Owner,
-        known: Known,
-        now_ms: u64,
-        rng: &mut impl CryptoRng,
-    ) -> bool {
+    fn put(&mut self, owner: Owner, known: Known, now_ms: u64, rng: &mut impl CryptoRng) -> bool {
         self.sending
             .pending
             .take_if(|pending| pending.owner != owner);
@@ -231,12 +225,7 @@ impl Link {
         Some((sequence, sealed))
     }
 
-    fn seal(
-        &self,
-        payload: &Payload,
-        sequence: u64,
-        rng: &mut impl CryptoRng,
-    ) -> Option<Vec<u8>> {
+    fn seal(&self, payload: &Payload, sequence: u64, rng: &mut impl CryptoRng) -> Option<Vec<u8>> {
         let payload = payload.encode(self.announced_epoch()).ok()?;
         envelope::seal(&self.keys, self.role.writes(), sequence, &payload, rng).ok()
     }

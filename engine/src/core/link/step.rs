@@ -18,7 +18,7 @@ use sealpost_protocol::link::payload::PayloadId;
 
 /// Everything that one drain of the machine asks for.
 #[derive(Debug, Default)]
-pub struct LinkStep {
+pub(crate) struct LinkStep {
     /// What to write, in this order, in one transaction.
     pub changes: Vec<LinkChange>,
     /// What to do after the commit, in this order.
@@ -28,14 +28,14 @@ pub struct LinkStep {
 impl LinkStep {
     /// Whether there is nothing to write and nothing to do.
     #[must_use]
-    pub const fn is_empty(&self) -> bool {
+    pub(crate) const fn is_empty(&self) -> bool {
         self.changes.is_empty() && self.effects.is_empty()
     }
 }
 
 /// One durable write.
 #[derive(Clone, PartialEq, Eq)]
-pub enum LinkChange {
+pub(crate) enum LinkChange {
     /// The link's row, whole.
     RowSaved(LinkRow),
     /// A row enters the outbox.
@@ -94,7 +94,7 @@ redacted_debug!(
 
 /// The durable state of a link, apart from its key and its tables.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct LinkRow {
+pub(crate) struct LinkRow {
     /// The last sequence that was accepted.
     pub last_received: Option<u64>,
     /// The incarnation of the mailbox that it was accepted in: `X-Relay-Created`, Unix ms.
@@ -120,7 +120,7 @@ pub struct LinkRow {
 
 /// Where a row lies on the relay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stored {
+pub(crate) struct Stored {
     /// Under which sequence.
     pub sequence: u64,
     /// In which incarnation of the mailbox, in Unix ms.
@@ -129,7 +129,7 @@ pub struct Stored {
 
 /// A message or state that the other device hasn't acknowledged.
 #[derive(Clone, PartialEq, Eq)]
-pub struct OutboxRow {
+pub(crate) struct OutboxRow {
     /// Its place in the order; grows.
     pub position: u64,
     /// Its id, the same through every repetition.
@@ -148,7 +148,7 @@ redacted_debug!(OutboxRow { position });
 
 /// What the app sends over a link.
 #[derive(Clone, PartialEq, Eq)]
-pub enum RowKind {
+pub(crate) enum RowKind {
     /// Delivered once, in order.
     Msg,
     /// Replaces what waits under the same key.
@@ -162,7 +162,7 @@ redacted_debug!(RowKind: Msg, State);
 
 /// A message or state for the app.
 #[derive(Clone, PartialEq, Eq)]
-pub struct ArrivedRow {
+pub(crate) struct ArrivedRow {
     /// Its id.
     pub id: PayloadId,
     /// What it is.
@@ -179,7 +179,7 @@ redacted_debug!(ArrivedRow);
 
 /// A link that a pairing made.
 #[derive(Clone, PartialEq, Eq)]
-pub struct NewLink {
+pub(crate) struct NewLink {
     /// Its key.
     pub key: LinkKey,
     /// Its id.
@@ -200,7 +200,7 @@ redacted_debug!(NewLink);
 
 /// A mailbox that is to be erased, and what it takes; nothing of it opens an envelope.
 #[derive(Clone, PartialEq, Eq)]
-pub struct EraseRow {
+pub(crate) struct EraseRow {
     /// The mailbox.
     pub mailbox: MailboxId,
     /// Its token.
@@ -215,7 +215,7 @@ redacted_debug!(EraseRow);
 
 /// A sealed `bye`.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Farewell {
+pub(crate) struct Farewell {
     /// The direction that this device wrote.
     pub direction: Direction,
     /// The slot.
@@ -228,7 +228,7 @@ redacted_debug!(Farewell);
 
 /// What to do once the changes are durable.
 #[derive(Debug)]
-pub enum LinkEffect {
+pub(crate) enum LinkEffect {
     /// Ask the relay, then report by [`super::Link::handle_answer`].
     Request {
         /// Names the request in its answer.
@@ -249,7 +249,7 @@ pub enum LinkEffect {
 
 /// Names a request within a run of the machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct RequestId(pub u64);
+pub(crate) struct RequestId(pub u64);
 
 /// What the machine asks of the relay, about its own mailbox and under its token.
 #[derive(Clone, PartialEq, Eq)]
@@ -448,7 +448,7 @@ impl WatchClose {
 
 /// What the app is told. Everything it says is durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LinkEvent {
+pub(crate) enum LinkEvent {
     /// Something for the app arrived.
     Arrived(PayloadId),
     /// The relay has the row.
@@ -499,7 +499,7 @@ impl RowFailure {
 
 /// What the store holds of a link; what [`super::Link::restore`] builds a machine from.
 #[derive(Clone, PartialEq, Eq)]
-pub struct LinkSnapshot {
+pub(crate) struct LinkSnapshot {
     /// Its key.
     pub key: LinkKey,
     /// Its id.
@@ -517,7 +517,7 @@ pub struct LinkSnapshot {
 redacted_debug!(LinkSnapshot);
 
 /// What the store holds of a link besides its keys; see [`super::Link::resume`].
-pub struct LinkTables {
+pub(crate) struct LinkTables {
     pub(crate) role: Role,
     pub(crate) row: LinkRow,
     pub(crate) outbox: Vec<OutboxRow>,
@@ -527,7 +527,7 @@ pub struct LinkTables {
 impl LinkTables {
     /// Takes the values that [`LinkSnapshot`] has under the same names.
     #[must_use]
-    pub const fn new(
+    pub(crate) const fn new(
         role: Role,
         row: LinkRow,
         outbox: Vec<OutboxRow>,

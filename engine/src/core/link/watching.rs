@@ -3,7 +3,7 @@
 //! Frames are only hints. The incoming direction is watched while the user is looking, and the
 //! outgoing direction only while it is full.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::limit::LINK_SLOTS;
 use sealpost_protocol::link::key::Direction;
 
@@ -61,7 +61,7 @@ impl Watch {
 
 impl Link {
     /// The shell's watch on a direction saw something.
-    pub fn handle_watch(
+    pub(crate) fn handle_watch(
         &mut self,
         direction: Direction,
         event: WatchEvent,

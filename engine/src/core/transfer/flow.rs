@@ -11,7 +11,7 @@ use super::Fault;
 
 /// The sliding window of an upload: the chunks sent, and those that the relay has stored.
 #[derive(Clone, Copy, Debug)]
-pub struct Upload {
+pub(crate) struct Upload {
     chunks: u32,
     sent: u32,
     stored: u32,
@@ -23,7 +23,7 @@ impl Upload {
     /// # Errors
     ///
     /// The relay claims more chunks than there are.
-    pub const fn new(chunks: u32, stored: u32) -> Result<Self, Fault> {
+    pub(crate) const fn new(chunks: u32, stored: u32) -> Result<Self, Fault> {
         if stored > chunks {
             return Err(Fault::Connection);
         }
@@ -35,7 +35,7 @@ impl Upload {
     }
 
     /// Returns the next chunk's index and marks it as sent, if one is left and fits the window.
-    pub fn next_chunk(&mut self) -> Option<u32> {
+    pub(crate) fn next_chunk(&mut self) -> Option<u32> {
         take_next(&mut self.sent, self.stored, self.chunks)
     }
 
@@ -44,7 +44,7 @@ impl Upload {
     /// # Errors
     ///
     /// The relay claims chunks that weren't sent, or fewer than before.
-    pub fn handle_stored(&mut self, stored: u32) -> Result<(), Fault> {
+    pub(crate) fn handle_stored(&mut self, stored: u32) -> Result<(), Fault> {
         if !(self.stored..=self.sent).contains(&stored) {
             return Err(Fault::Connection);
         }
@@ -54,20 +54,20 @@ impl Upload {
 
     /// How many chunks are durable on the relay.
     #[must_use]
-    pub const fn stored(&self) -> u32 {
+    pub(crate) const fn stored(&self) -> u32 {
         self.stored
     }
 
     /// Whether every chunk is durable on the relay.
     #[must_use]
-    pub const fn is_done(&self) -> bool {
+    pub(crate) const fn is_done(&self) -> bool {
         self.stored == self.chunks
     }
 }
 
 /// The sliding window of a download. One disk sync runs at a time, while more chunks arrive.
 #[derive(Clone, Copy, Debug)]
-pub struct Download {
+pub(crate) struct Download {
     end: u32,
     requested: u32,
     written: u32,
@@ -78,7 +78,7 @@ pub struct Download {
 impl Download {
     /// Starts a download of the range `chunks`. All earlier chunks must already be durable.
     #[must_use]
-    pub const fn new(chunks: Range<u32>) -> Self {
+    pub(crate) const fn new(chunks: Range<u32>) -> Self {
         Self {
             end: chunks.end,
             requested: chunks.start,
@@ -89,41 +89,41 @@ impl Download {
     }
 
     /// Returns the next chunk's index and marks it requested, if one is left and fits the window.
-    pub fn next_request(&mut self) -> Option<u32> {
+    pub(crate) fn next_request(&mut self) -> Option<u32> {
         take_next(&mut self.requested, self.durable, self.end)
     }
 
     /// Returns the index of the chunk that will arrive next, if a request is outstanding.
     #[must_use]
-    pub fn expected(&self) -> Option<u32> {
+    pub(crate) fn expected(&self) -> Option<u32> {
         (self.written < self.requested).then_some(self.written)
     }
 
     /// Records that the expected chunk was verified and written.
-    pub const fn handle_written(&mut self) {
+    pub(crate) const fn handle_written(&mut self) {
         self.written += 1;
     }
 
     /// If a disk sync is due, marks it as running and returns the chunk count that it covers.
-    pub fn next_sync(&mut self) -> Option<u32> {
+    pub(crate) fn next_sync(&mut self) -> Option<u32> {
         let is_due = self.syncing.is_none() && self.written > self.durable;
         is_due.then(|| *self.syncing.insert(self.written))
     }
 
     /// Records that the running sync has finished and that its chunk count is stored.
-    pub fn handle_synced(&mut self) {
+    pub(crate) fn handle_synced(&mut self) {
         self.durable = self.syncing.take().unwrap_or(self.durable);
     }
 
     /// How many chunks are durable.
     #[must_use]
-    pub const fn durable(&self) -> u32 {
+    pub(crate) const fn durable(&self) -> u32 {
         self.durable
     }
 
     /// Whether every chunk of the range is durable.
     #[must_use]
-    pub const fn is_done(&self) -> bool {
+    pub(crate) const fn is_done(&self) -> bool {
         self.durable >= self.end
     }
 }

@@ -8,7 +8,7 @@ use super::{Failure, State, Wait};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
-pub struct Plan {
+pub(crate) struct Plan {
     /// The state of the upload, if this device is the sender.
     pub upload: UploadState,
     /// The chunks come from this device's phone.
@@ -37,7 +37,7 @@ pub struct Plan {
 /// The state of the sender's upload. The variant names are part of the stored format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
-pub enum UploadState {
+pub(crate) enum UploadState {
     /// Nothing is left to upload.
     #[default]
     Done,
@@ -51,7 +51,7 @@ pub enum UploadState {
 
 /// A transfer's chunk counts on this device.
 #[derive(Clone, Copy, Debug)]
-pub struct Holdings {
+pub(crate) struct Holdings {
     /// Whether this device is the sender.
     pub is_own: bool,
     /// The total number of chunks in the transfer.
@@ -65,7 +65,7 @@ pub struct Holdings {
 impl Holdings {
     /// Whether the profile has every chunk.
     #[must_use]
-    pub const fn is_kept(self) -> bool {
+    pub(crate) const fn is_kept(self) -> bool {
         self.kept >= self.chunks
     }
 }
@@ -73,7 +73,7 @@ impl Holdings {
 /// A step of a transfer, as selected by [`Plan::next_task`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Task {
+pub(crate) enum Task {
     /// Send the chunks that the relay lacks.
     Upload,
     /// Delete the transfer on the relay.
@@ -100,7 +100,7 @@ pub(crate) enum Stage {
 impl Plan {
     /// Returns the next task, or `None` if the transfer is done or waits for the user or phone.
     #[must_use]
-    pub fn next_task(&self, held: Holdings) -> Option<Task> {
+    pub(crate) fn next_task(&self, held: Holdings) -> Option<Task> {
         let may_receive = self.failure.is_none() && !self.is_readable(held);
         if self.upload == UploadState::Withdrawing {
             Some(Task::Withdraw)
@@ -123,7 +123,7 @@ impl Plan {
 
     /// Returns the state to display. `wait` is the reason why the running task is blocked.
     #[must_use]
-    pub fn state(&self, held: Holdings, wait: Option<Wait>, is_expired: bool) -> State {
+    pub(crate) fn state(&self, held: Holdings, wait: Option<Wait>, is_expired: bool) -> State {
         if let Some(failure) = self.failure {
             return State::Failed(failure);
         }
@@ -145,7 +145,7 @@ impl Plan {
 
     /// Whether the contents can be read without the relay.
     #[must_use]
-    pub const fn is_readable(&self, held: Holdings) -> bool {
+    pub(crate) const fn is_readable(&self, held: Holdings) -> bool {
         (self.has_files() && self.unreadable_chunk.is_none()) || held.is_kept()
     }
 
@@ -155,13 +155,13 @@ impl Plan {
 
     /// Whether the transfer comes from this device's phone, and chunks are still missing.
     #[must_use]
-    pub const fn awaits_phone(&self, held: Holdings) -> bool {
+    pub(crate) const fn awaits_phone(&self, held: Holdings) -> bool {
         self.is_from_phone && !held.is_kept()
     }
 
     /// Whether an upload or a save needs the chunks in the profile.
     #[must_use]
-    pub fn needs_copy(&self, held: Holdings) -> bool {
+    pub(crate) fn needs_copy(&self, held: Holdings) -> bool {
         self.wants_save || self.upload == UploadState::Pending || self.awaits_phone(held)
     }
 
@@ -199,7 +199,7 @@ impl Plan {
     }
 
     /// Records that `task` has completed.
-    pub const fn handle_done(&mut self, task: Task) {
+    pub(crate) const fn handle_done(&mut self, task: Task) {
         match task {
             Task::Upload => self.upload = UploadState::Done,
             Task::Withdraw => self.upload = UploadState::Withdrawn,
@@ -211,7 +211,7 @@ impl Plan {
 
     /// Records that a task has failed. An upload that can never complete is withdrawn, so that its
     /// recipients stop waiting.
-    pub fn handle_failure(&mut self, failure: Failure) {
+    pub(crate) fn handle_failure(&mut self, failure: Failure) {
         self.failure = Some(failure);
         if failure.is_final() {
             (self.wants_copy, self.wants_save, self.is_from_phone) = (false, false, false);
@@ -226,7 +226,7 @@ impl Plan {
     /// # Errors
     ///
     /// The upload was withdrawn, and this device has no copy.
-    pub fn handle_save(&mut self, held: Holdings, keeps_copy: bool) -> Result<(), Failure> {
+    pub(crate) fn handle_save(&mut self, held: Holdings, keeps_copy: bool) -> Result<(), Failure> {
         if self.is_withdrawn() && !self.is_readable(held) {
             return Err(self.failure.unwrap_or(Failure::Cancelled));
         }
@@ -236,17 +236,17 @@ impl Plan {
     }
 
     /// Records that the profile's copy was removed, so that it isn't downloaded again.
-    pub const fn handle_copy_removed(&mut self) {
+    pub(crate) const fn handle_copy_removed(&mut self) {
         (self.wants_copy, self.is_from_phone, self.is_paused) = (false, false, false);
     }
 
     /// Records that the source files or the local copy are unreadable, so a save uses the relay.
-    pub const fn handle_unreadable(&mut self) {
+    pub(crate) const fn handle_unreadable(&mut self) {
         (self.has_source, self.is_from_phone) = (false, false);
     }
 
     /// Pauses the current upload, download or save, if there is one.
-    pub fn handle_pause(&mut self, held: Holdings) {
+    pub(crate) fn handle_pause(&mut self, held: Holdings) {
         let task = self.next_task(held);
         self.is_paused |= matches!(task, Some(Task::Upload | Task::Fetch(_) | Task::Save));
     }
@@ -256,7 +256,7 @@ impl Plan {
     /// # Errors
     ///
     /// The upload was withdrawn: the files have to be sent again.
-    pub fn handle_resume(&mut self, held: Holdings) -> Result<(), Failure> {
+    pub(crate) fn handle_resume(&mut self, held: Holdings) -> Result<(), Failure> {
         if self.is_withdrawn() {
             return Err(self.failure.unwrap_or(Failure::Cancelled));
         }
@@ -268,7 +268,7 @@ impl Plan {
     }
 
     /// Cancels a running save or download. Never withdraws an upload.
-    pub const fn handle_cancel_download(&mut self, held: Holdings) {
+    pub(crate) const fn handle_cancel_download(&mut self, held: Holdings) {
         if !held.is_own || self.is_receiving(held) {
             (self.wants_save, self.is_paused, self.failure) = (false, false, None);
             self.wants_copy &= held.is_kept();
@@ -276,7 +276,7 @@ impl Plan {
     }
 
     /// Cancels a running save or download. If there is none, a sender withdraws the transfer.
-    pub fn handle_cancel(&mut self, held: Holdings) {
+    pub(crate) fn handle_cancel(&mut self, held: Holdings) {
         if held.is_own && !self.is_receiving(held) {
             (self.upload, self.is_paused) = (UploadState::Withdrawing, false);
             self.handle_failure(Failure::Cancelled);

@@ -11,7 +11,7 @@ use crate::core::timing::{
 /// Why an attempt ended early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Fault {
+pub(crate) enum Fault {
     /// The relay can't be reached, went silent or broke the protocol.
     Connection,
     /// The relay rejected a request.
@@ -49,7 +49,7 @@ impl From<Failure> for Fault {
 
 /// What to do after a [`Fault`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Next {
+pub(crate) enum Next {
     /// Wait for this many milliseconds, and try again.
     Retry(Wait, u64),
     /// Stop until the user tries again.
@@ -60,11 +60,17 @@ pub enum Next {
 
 /// Counts the attempts that failed in a row.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Retries(u32);
+pub(crate) struct Retries(u32);
 
 impl Retries {
     /// Decides whether and when to retry `task` after `fault`. `random` supplies the jitter.
-    pub fn after(&mut self, task: Task, fault: Fault, is_expired: bool, random: u64) -> Next {
+    pub(crate) fn after(
+        &mut self,
+        task: Task,
+        fault: Fault,
+        is_expired: bool,
+        random: u64,
+    ) -> Next {
         let wait = match cause(fault) {
             Ok(wait @ (Wait::Relay | Wait::RelayStorage)) if !is_expired => wait,
             // Giving up is safe, because the relay frees the space when the transfer expires.

@@ -5,7 +5,7 @@
 //! messages that the server hasn't echoed follow in order. A wormhole opened by a code sends only
 //! the key exchange until its nameplate is released.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::wormhole::Phase;
 use sealpost_protocol::wormhole::frame::{ClientFrame, Welcome};
 
@@ -56,7 +56,7 @@ pub(super) struct Connection {
 
 impl Wormhole {
     /// The connection is open.
-    pub fn handle_connected(&mut self, now_ms: u64) {
+    pub(crate) fn handle_connected(&mut self, now_ms: u64) {
         if self.is_over {
             return;
         }
@@ -68,7 +68,7 @@ impl Wormhole {
     }
 
     /// There is no connection, or it is gone.
-    pub fn handle_lost(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_lost(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.is_over {
             return;
         }
@@ -99,7 +99,7 @@ impl Wormhole {
 
     /// The server has closed the connection because a frame was longer than it takes. A lasting
     /// wormhole tries it again: the server may be set otherwise, or be another one.
-    pub fn handle_too_large(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_too_large(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if !self.is_over && self.row.end.is_none() {
             if self.row.is_lasting {
                 return self.put_off(self.too_large(), now_ms, rng);

@@ -282,7 +282,7 @@ impl HandOver {
     /// The inviter sends its first message before showing the code, and the relay replays that at
     /// once. So a connection on which nobody answers means a used, expired or mistyped code. A
     /// text's receiver may come first, and keeps waiting.
-    pub fn handle_connection(&mut self, is_up: bool, now_ms: u64) {
+    pub(crate) fn handle_connection(&mut self, is_up: bool, now_ms: u64) {
         let expects_giver = is_up && self.role == Role::Takes(Contents::Invitation);
         self.giver_due_ms = expects_giver.then(|| now_ms.saturating_add(GIVER_TIMEOUT_MS));
         if is_up {
@@ -291,7 +291,7 @@ impl HandOver {
     }
 
     /// There is a connection to the relay.
-    pub fn handle_reached(&mut self) {
+    pub(crate) fn handle_reached(&mut self) {
         if self.stage == Stage::Reaching && matches!(self.role, Role::Takes(_)) {
             self.stage = Stage::Waiting;
         }
@@ -315,7 +315,7 @@ impl HandOver {
     }
 
     /// Time has passed.
-    pub fn handle_timer(&mut self, now_ms: u64) -> Vec<Action> {
+    pub(crate) fn handle_timer(&mut self, now_ms: u64) -> Vec<Action> {
         if self.next_timer().is_none_or(|at_ms| at_ms > now_ms) {
             return Vec::new();
         }
@@ -323,7 +323,7 @@ impl HandOver {
     }
 
     /// What was to be said isn't taken.
-    pub fn handle_send_error(&mut self, error: SendError) -> Vec<Action> {
+    pub(crate) fn handle_send_error(&mut self, error: SendError) -> Vec<Action> {
         let end = match error {
             SendError::TooLarge => HandOverEnd::TooLarge,
             SendError::NotConfirmed | SendError::Full | SendError::Ended => HandOverEnd::Damaged,

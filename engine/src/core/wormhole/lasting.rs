@@ -4,7 +4,7 @@
 //! stops: it keeps its state and sends nothing until the user ends it or retries. To end, it sends
 //! the peer a final message, and leaves the mailbox once the peer has acknowledged that.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::wormhole::frame::{ClientFrame, Refusal};
 use sealpost_protocol::wormhole::{Lasting, Phase};
 
@@ -66,7 +66,7 @@ impl Wormhole {
     /// # Errors
     ///
     /// See [`SendError`].
-    pub fn greet(&mut self, name: &str, rng: &mut impl CryptoRng) -> Result<(), SendError> {
+    pub(crate) fn greet(&mut self, name: &str, rng: &mut impl CryptoRng) -> Result<(), SendError> {
         self.enqueue(&Lasting::hello(name), rng).map(drop)
     }
 
@@ -76,7 +76,7 @@ impl Wormhole {
     /// # Errors
     ///
     /// See [`SendError`]; [`Wormhole::close`] leaves at once and tells nobody.
-    pub fn say_goodbye(
+    pub(crate) fn say_goodbye(
         &mut self,
         now_ms: u64,
         rng: &mut impl CryptoRng,
@@ -135,21 +135,21 @@ impl Wormhole {
 
     /// What keeps it from getting on at its server, if something does.
     #[must_use]
-    pub const fn trouble(&self) -> Option<WormholeTrouble> {
+    pub(crate) const fn trouble(&self) -> Option<WormholeTrouble> {
         self.trouble
     }
 
     /// How many own messages the server isn't known to have, and how many it has that the peer
     /// isn't known to have.
     #[must_use]
-    pub fn waiting(&self) -> (usize, usize) {
+    pub(crate) fn waiting(&self) -> (usize, usize) {
         let unstored = self.outbox.unstored();
         (unstored, self.outbox.len().saturating_sub(unstored))
     }
 
     /// Whether the mailbox is open and compared: what is sent goes at once.
     #[must_use]
-    pub const fn is_open(&self) -> bool {
+    pub(crate) const fn is_open(&self) -> bool {
         matches!(&self.state, ConnectionState::Up(open) if open.has_opened)
     }
 
@@ -162,7 +162,7 @@ impl Wormhole {
     }
 
     /// Tries a lasting wormhole again that has stopped.
-    pub fn try_again(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn try_again(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if !self.row.end.is_some_and(WormholeEnd::is_stop) {
             return;
         }
@@ -175,7 +175,7 @@ impl Wormhole {
 
     /// Whether messages of the peer are taken. The server keeps those that come while they
     /// aren't, and they are fetched again.
-    pub fn set_taking(&mut self, is_taking: bool, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn set_taking(&mut self, is_taking: bool, now_ms: u64, rng: &mut impl CryptoRng) {
         self.is_taking = is_taking;
         if !is_taking && !self.held.is_empty() {
             // What comes before it isn't taken either, so that no gap in front of it is real.
@@ -190,13 +190,13 @@ impl Wormhole {
 
     /// Whether messages of the peer are taken.
     #[must_use]
-    pub const fn is_taking(&self) -> bool {
+    pub(crate) const fn is_taking(&self) -> bool {
         self.is_taking
     }
 
     /// The clock jumped, or the server is somewhere else: whatever was measured is worth
     /// nothing, and a connection is opened anew.
-    pub fn handle_clock_jump(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_clock_jump(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.is_over {
             return;
         }

@@ -3,7 +3,7 @@
 //! Invariants: a wormhole ends only once, and the reason is saved in the step that detects it. No
 //! response from the server makes it discard an outgoing message that hasn't been echoed.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;
 use sealpost_protocol::wormhole::frame::{Refusal, ServerFrame, WormholeMailbox};
 use sealpost_protocol::wormhole::{
@@ -21,7 +21,7 @@ use super::step::{
 use super::timing;
 
 /// The machine of one wormhole.
-pub struct Wormhole {
+pub(crate) struct Wormhole {
     pub(super) row: WormholeRow,
     pub(super) outbox: Kept,
     pub(super) held: Held,
@@ -62,7 +62,7 @@ pub enum SendError {
 
 impl Wormhole {
     /// A new wormhole. It ends by itself when nobody has come `deadline_ms`.
-    pub fn new(
+    pub(crate) fn new(
         app: Application,
         start: Start,
         deadline_ms: Option<u64>,
@@ -109,7 +109,11 @@ impl Wormhole {
 
     /// Builds the machine from what is stored.
     #[must_use]
-    pub fn restore(snapshot: WormholeSnapshot, deadline_ms: Option<u64>, now_ms: u64) -> Self {
+    pub(crate) fn restore(
+        snapshot: WormholeSnapshot,
+        deadline_ms: Option<u64>,
+        now_ms: u64,
+    ) -> Self {
         let stops = snapshot.row.end.is_some_and(WormholeEnd::is_stop);
         Self {
             is_over: snapshot.row.is_lasting && stops,
@@ -132,7 +136,7 @@ impl Wormhole {
     }
 
     /// A frame came.
-    pub fn handle_frame(&mut self, text: &str, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_frame(&mut self, text: &str, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.is_over || self.connection().is_none() {
             return;
         }
@@ -206,7 +210,7 @@ impl Wormhole {
     }
 
     /// Time has passed.
-    pub fn handle_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if self.is_over {
             return;
         }
@@ -230,12 +234,12 @@ impl Wormhole {
     /// Whether a lasting wormhole can begin with this one: both sides have shown that they have
     /// the same code, as far as it is up to this side.
     #[must_use]
-    pub fn is_met(&self) -> bool {
+    pub(crate) fn is_met(&self) -> bool {
         self.row.end.is_none() && self.row.is_confirmed && self.outbox.is_empty()
     }
 
     /// The network is back: a connection is opened at once.
-    pub fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_online(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         if let ConnectionState::Down { at_ms } = &mut self.state {
             *at_ms = now_ms;
         }
@@ -247,7 +251,7 @@ impl Wormhole {
     /// # Errors
     ///
     /// See [`SendError`].
-    pub fn send(
+    pub(crate) fn send(
         &mut self,
         plaintext: &[u8],
         rng: &mut impl CryptoRng,
@@ -298,7 +302,7 @@ impl Wormhole {
 
     /// Leaves the mailbox: with [`WormholeEnd::Done`] once the server has every own message,
     /// else at once.
-    pub fn close(&mut self, end: WormholeEnd, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn close(&mut self, end: WormholeEnd, now_ms: u64, rng: &mut impl CryptoRng) {
         self.end(end);
         self.handle_online(now_ms, rng);
     }
@@ -329,7 +333,7 @@ impl Wormhole {
     }
 
     /// Takes what there is to write and to do.
-    pub fn drain(&mut self) -> WormholeStep {
+    pub(crate) fn drain(&mut self) -> WormholeStep {
         if !self.is_over {
             self.acknowledge();
         }
@@ -342,7 +346,7 @@ impl Wormhole {
 
     /// When [`Wormhole::handle_timer`] is to be called next.
     #[must_use]
-    pub fn next_timer(&self) -> Option<u64> {
+    pub(crate) fn next_timer(&self) -> Option<u64> {
         if self.is_over {
             return None;
         }
@@ -360,25 +364,25 @@ impl Wormhole {
 
     /// Whether the mailbox is left.
     #[must_use]
-    pub const fn is_over(&self) -> bool {
+    pub(crate) const fn is_over(&self) -> bool {
         self.is_over
     }
 
     /// The state.
     #[must_use]
-    pub const fn row(&self) -> &WormholeRow {
+    pub(crate) const fn row(&self) -> &WormholeRow {
         &self.row
     }
 
     /// Whether something waits for its echo.
     #[must_use]
-    pub fn is_sending(&self) -> bool {
+    pub(crate) fn is_sending(&self) -> bool {
         self.outbox.unstored() > 0
     }
 
     /// Whether a message waits for one before it.
     #[must_use]
-    pub fn is_holding(&self) -> bool {
+    pub(crate) fn is_holding(&self) -> bool {
         !self.held.is_empty()
     }
 }

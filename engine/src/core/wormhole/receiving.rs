@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::label;
 use sealpost_protocol::wormhole::frame::{ClientFrame, MailboxMessage};
 use sealpost_protocol::wormhole::{Lasting, Phase, Side, body};
@@ -468,7 +468,7 @@ impl Wormhole {
 
     /// The seed of a lasting wormhole that begins with this one.
     #[must_use]
-    pub fn seed(&self) -> Option<sealpost_protocol::wormhole::WormholeKey> {
+    pub(crate) fn seed(&self) -> Option<sealpost_protocol::wormhole::WormholeKey> {
         let key = self.row.key.as_ref().filter(|_| self.row.is_confirmed)?;
         Some(key.derive(label::WORMHOLE_SEED))
     }

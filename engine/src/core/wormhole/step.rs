@@ -24,7 +24,7 @@ pub enum Start {
 
 /// The durable state of a wormhole, without its messages.
 #[derive(Clone, PartialEq, Eq)]
-pub struct WormholeRow {
+pub(crate) struct WormholeRow {
     /// What it is for.
     pub app: Application,
     /// This side.
@@ -72,7 +72,7 @@ redacted_debug!(WormholeRow { app, expected, end });
 
 /// An own message whose echo hasn't come.
 #[derive(Clone, PartialEq, Eq)]
-pub struct WormholeMessage {
+pub(crate) struct WormholeMessage {
     /// Its number in the mailbox.
     pub seqnum: u64,
     /// What it is.
@@ -85,7 +85,7 @@ redacted_debug!(WormholeMessage { seqnum, phase });
 
 /// Everything a machine needs to go on after a restart.
 #[derive(Clone, Debug)]
-pub struct WormholeSnapshot {
+pub(crate) struct WormholeSnapshot {
     /// The state.
     pub row: WormholeRow,
     /// The own messages whose echo hasn't come, in any order.
@@ -94,7 +94,7 @@ pub struct WormholeSnapshot {
 
 /// Everything that one drain asks for.
 #[derive(Debug, Default)]
-pub struct WormholeStep {
+pub(crate) struct WormholeStep {
     /// What to write, in one transaction.
     pub changes: Vec<WormholeChange>,
     /// What to do after the commit, in this order.
@@ -103,7 +103,7 @@ pub struct WormholeStep {
 
 /// One durable write.
 #[derive(Clone, PartialEq, Eq)]
-pub enum WormholeChange {
+pub(crate) enum WormholeChange {
     /// The state is this now.
     Saved(Box<WormholeRow>),
     /// An own message is to be sent.
@@ -147,7 +147,7 @@ redacted_debug!(
 
 /// What to do once the changes are durable.
 #[derive(Debug, PartialEq, Eq)]
-pub enum WormholeEffect {
+pub(crate) enum WormholeEffect {
     /// Open a connection; report by `handle_connected` or `handle_lost`.
     Connect,
     /// Send a frame on it.
@@ -284,7 +284,7 @@ impl WormholeEnd {
 
     /// Whether a lasting wormhole only stops at it: its state stays, and a person decides.
     #[must_use]
-    pub const fn is_stop(self) -> bool {
+    pub(crate) const fn is_stop(self) -> bool {
         matches!(self, Self::SetBack | Self::Crowded | Self::Damaged)
     }
 

@@ -7,7 +7,6 @@ use std::sync::{Arc, Mutex};
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::{oneshot, watch};
 
-use crate::os::system_rng;
 use super::view::View;
 use crate::actor::BoxFuture;
 use crate::actor::handle::{ActorRef, Control};
@@ -31,6 +30,7 @@ use crate::net::session::backoff::Failures;
 use crate::net::session::dialect::DialectMemory;
 use crate::net::session::push::PushFailure;
 use crate::net::vetting::VetError;
+use crate::os::SystemRng;
 use crate::os::mutex::lock;
 use crate::os::tasks::{Settled, Tasks};
 
@@ -41,7 +41,7 @@ pub(crate) type MessageHandler =
 pub(super) type Answer = Box<dyn FnOnce(Result<(), EngineError>) + Send>;
 
 /// A call on the state machine. The `u64` is the current time in Unix ms.
-pub(super) type Call = Box<dyn FnOnce(&mut Device, u64, &mut system_rng()) -> Answer + Send>;
+pub(super) type Call = Box<dyn FnOnce(&mut Device, u64, &mut SystemRng) -> Answer + Send>;
 
 /// A call on the state machine that reads the store first. Fails if the store can't be read.
 pub(super) type StoredCall =
@@ -296,7 +296,7 @@ impl ActorHandle {
     /// that has to wait is recorded for later.
     pub(crate) async fn call<T: Send + 'static>(
         &self,
-        run: impl FnOnce(&mut Device, u64, &mut system_rng()) -> Result<T, EngineError> + Send + 'static,
+        run: impl FnOnce(&mut Device, u64, &mut SystemRng) -> Result<T, EngineError> + Send + 'static,
     ) -> Result<T, EngineError> {
         let (reply, answer) = oneshot::channel();
         self.shared
@@ -313,7 +313,7 @@ impl ActorHandle {
     /// Like [`Self::call`], for a closure that can't fail.
     pub(crate) async fn change(
         &self,
-        run: impl FnOnce(&mut Device, u64, &mut system_rng()) + Send + 'static,
+        run: impl FnOnce(&mut Device, u64, &mut SystemRng) + Send + 'static,
     ) -> Result<(), EngineError> {
         self.call(|device, now_ms, rng| {
             run(device, now_ms, rng);

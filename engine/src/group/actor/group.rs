@@ -8,7 +8,6 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::name::DeviceName;
 
-use crate::os::system_rng;
 use super::open::{OpenError, OpenOptions};
 use crate::core::discovery::finding::RelayPlaces;
 use crate::core::error::StorageFault;
@@ -21,6 +20,7 @@ use crate::db::{self, OpenFault};
 use crate::group::store::{Applied, FLOOR, OnUpgrade, Store, salvage};
 use crate::keys::{GroupKeys, Identity, IdentityId, KeyItemName, KeyStore, KeyStoreError};
 use crate::os::durable_file;
+use crate::os::system_rng;
 use crate::profile::database_path;
 
 pub(super) struct Group {
@@ -201,7 +201,9 @@ impl Group {
         step: &Step,
         secrets: DeviceSecrets,
     ) -> Result<Applied, StorageFault> {
-        let fresh = self.keys.add_identity(&self.identity, secrets, &mut system_rng());
+        let fresh = self
+            .keys
+            .add_identity(&self.identity, secrets, &mut system_rng());
         let applied = match self.home.save(&self.keys) {
             Ok(()) => self.store.apply(&step.changes, Some(&fresh)),
             Err(error) => {
@@ -328,7 +330,11 @@ impl Opening {
         now_ms: u64,
     ) -> Result<Opened, OpenError> {
         let in_use = first_of(keys)?;
-        let fresh = keys.add_identity(&in_use, DeviceSecrets::generate(&mut system_rng()), &mut system_rng());
+        let fresh = keys.add_identity(
+            &in_use,
+            DeviceSecrets::generate(&mut system_rng()),
+            &mut system_rng(),
+        );
         keys.forget_last_run();
         home.save(keys)?;
         Store::reset(self.floor, &self.path, keys.database_key(), &fresh, now_ms)?;

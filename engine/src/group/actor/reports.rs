@@ -5,13 +5,13 @@ use std::time::Instant;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::oneshot;
 
-use crate::os::system_rng;
 use super::call::Input;
 use super::{Actor, End};
 use crate::core::group::step::PushOutcome;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::net::session::Report;
 use crate::net::vetting::VetError;
+use crate::os::system_rng;
 
 impl Actor {
     pub(super) fn feed_report(&mut self, relay: NoisePublic, report: Report, now_ms: u64) {

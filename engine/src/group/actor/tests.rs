@@ -39,7 +39,7 @@ impl Home {
     fn new() -> Self {
         Self {
             directory: tempfile::tempdir().unwrap(),
-            profile: ProfileId::generate(&mut OsRng),
+            profile: ProfileId::generate(&mut system_rng()),
             keys: Arc::new(MemoryStore::new()),
             clock: Arc::new(SteppedClock::new(NOW_MS)),
         }
@@ -164,7 +164,7 @@ async fn identity_changes_only_after_the_key_store_saves_the_new_keys() {
     let home = Home::new();
     let mut group = Group::open(&options(&home), NOW_MS).unwrap();
     let before = group.device.keys();
-    let fresh = sealpost_protocol::key::DeviceSecrets::generate(&mut OsRng);
+    let fresh = sealpost_protocol::key::DeviceSecrets::generate(&mut system_rng());
     let step = || Step {
         changes: vec![Change::GroupWiped, Change::IdentityReplaced(fresh.clone())],
         ..Step::default()
@@ -209,8 +209,8 @@ async fn interrupted_identity_change_keeps_the_identity_that_the_store_names() {
     // Simulate a crash after the new keys were saved, but before the database commit.
     let mut keys = home.group_keys();
     let first = keys.identities()[0].id;
-    let secrets = sealpost_protocol::key::DeviceSecrets::generate(&mut OsRng);
-    let second = keys.add_identity(&first, secrets.clone(), &mut OsRng);
+    let secrets = sealpost_protocol::key::DeviceSecrets::generate(&mut system_rng());
+    let second = keys.add_identity(&first, secrets.clone(), &mut system_rng());
     home.save_keys(&keys);
     let actor = home.open().await.unwrap();
     assert_eq!(actor.view().me.keys, me);
@@ -230,7 +230,7 @@ async fn interrupted_identity_change_keeps_the_identity_that_the_store_names() {
 #[tokio::test]
 async fn keys_that_were_saved_before_a_store_was_made_are_used_for_it() {
     let home = Home::new();
-    let keys = GroupKeys::generate(&mut OsRng);
+    let keys = GroupKeys::generate(&mut system_rng());
     home.save_keys(&keys);
     let actor = home.open().await.unwrap();
     assert_eq!(actor.view().me.keys, keys.identities()[0].secrets.keys());
@@ -244,8 +244,8 @@ async fn open_fails_if_the_stored_identity_is_missing_from_the_key_store() {
     let old = home.group_keys();
     let mut keys = home.group_keys();
     let first = keys.identities()[0].id;
-    let secrets = sealpost_protocol::key::DeviceSecrets::generate(&mut OsRng);
-    let second = keys.add_identity(&first, secrets, &mut OsRng);
+    let secrets = sealpost_protocol::key::DeviceSecrets::generate(&mut system_rng());
+    let second = keys.add_identity(&first, secrets, &mut system_rng());
     keys.keep_only(&second);
     home.save_keys(&keys);
     let refused = home.open().await.err();
@@ -475,7 +475,7 @@ async fn rebuild_keeps_the_pairing_window_and_emits_state_events() {
     actor
         .group
         .device
-        .handle_start_pairing(now_ms, &mut OsRng)
+        .handle_start_pairing(now_ms, &mut system_rng())
         .unwrap();
     connect(&mut actor);
     actor.commit(Vec::new());
@@ -532,8 +532,8 @@ async fn words_are_computed_one_at_a_time_and_again_after_a_failure() {
     let home = Home::new();
     let mut actor = manual_actor(&home);
     actor.compute = compute;
-    let other = sealpost_protocol::key::DeviceSecrets::generate(&mut OsRng).keys();
-    let secret = sealpost_protocol::token::PairingSecret::generate(&mut OsRng);
+    let other = sealpost_protocol::key::DeviceSecrets::generate(&mut system_rng()).keys();
+    let secret = sealpost_protocol::token::PairingSecret::generate(&mut system_rng());
     let token = sealpost_protocol::token::PairingToken::new(other, secret.clone());
     let device = &mut actor.group.device;
     device.handle_join(&token, NOW_MS).unwrap();

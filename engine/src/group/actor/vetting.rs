@@ -6,13 +6,13 @@ use sealpost_protocol::address::RelayAddress;
 use tokio::sync::Notify;
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::os::system_rng;
 use super::call::Input;
 use super::relay_tasks::Spawner;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::net::session::backoff::Failures;
 use crate::net::timing::Timing;
 use crate::net::vetting::{VetError, vet};
+use crate::os::system_rng;
 use crate::os::tasks::timeout;
 
 /// The check of one address, which is repeated until it succeeds or this handle is dropped. Each

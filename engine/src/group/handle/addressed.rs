@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sealpost_protocol::addressing::{Addressing, Endpoint};
 use sealpost_protocol::app_message::AppMessage;
-use sealpost_protocol::internal::addressing::{Addressing, Endpoint};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Engine;
@@ -12,40 +12,34 @@ use crate::core::group::conversation::ConversationError;
 use crate::core::group::conversation::addressed::Addressed;
 use crate::core::group::history::StoredMessage;
 
-/// The methods with which the client sends and reads addressed messages.
-///
-/// An [`Addressing`] without addressees stands for the default: the whole group, or for a reply to
-/// an addressed message its other participants.
-#[derive(Clone, Copy)]
-pub struct AddressedMessages<'a>(pub &'a Engine);
-
-impl AddressedMessages<'_> {
-    /// Like [`Engine::write_once`] or [`Engine::reply`], for the devices in `chosen`.
+impl Engine {
+    /// Like [`Engine::write_once`] or [`Engine::reply`], for the devices in `chosen`. Without
+    /// any, it is for the whole group or, as a reply to an addressed message, for its participants.
     ///
     /// # Errors
     ///
     /// As [`Engine::reply`]. [`EngineError::MemberNotFound`] if an addressee's computer isn't a
     /// member or hasn't announced that it supports this, or if no participant is left for a reply.
-    pub async fn write(
-        self,
+    pub async fn write_to(
+        &self,
         message: AppMessage,
         reply_to: Option<u64>,
         chosen: Addressing,
     ) -> Result<MessageId, ConversationError> {
         let (id, mut body) = (message.id, message.encode());
-        if let Some(addressing) = self.resolve(reply_to, chosen).await? {
+        if let Some(addressing) = self.resolve_addressing(reply_to, chosen).await? {
             body = addressing.add_to(&body);
         }
         let Some(position) = reply_to else {
-            return Ok(self.0.write_body_once(id, body).await?);
+            return Ok(self.write_body_once(id, body).await?);
         };
-        let written = self.0.reply_with_body(position, id, body).await?;
+        let written = self.reply_with_body(position, id, body).await?;
         written.ok_or(ConversationError::MessageUnknown)
     }
 
     /// Returns the field for a new message, or `None` if that is for the whole group.
-    pub(crate) async fn resolve(
-        self,
+    pub(crate) async fn resolve_addressing(
+        &self,
         reply_to: Option<u64>,
         chosen: Addressing,
     ) -> Result<Option<Addressing>, EngineError> {
@@ -56,8 +50,8 @@ impl AddressedMessages<'_> {
             return Ok(None);
         };
         let original = self.participants(vec![position]).await?.remove(&position);
-        let (member, phone) = (self.0.me().keys.signing, chosen.from_phone);
-        let members = self.0.members();
+        let (member, phone) = (self.me().keys.signing, chosen.from_phone);
+        let members = self.members();
         let is_member = |key: &_| members.iter().any(|one| one.keys.signing == *key);
         Ok(original.map(|original| original.reply(Endpoint { member, phone }, is_member)))
     }
@@ -68,11 +62,10 @@ impl AddressedMessages<'_> {
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn participants(
-        self,
+        &self,
         positions: Vec<u64>,
     ) -> Result<BTreeMap<u64, Addressed>, EngineError> {
-        let actor = &self.0.actor;
-        actor
+        self.actor
             .query(move |store, _| store.addressed_among(positions))
             .await
     }
@@ -84,11 +77,10 @@ impl AddressedMessages<'_> {
     ///
     /// As [`Self::participants`].
     pub async fn audiences(
-        self,
+        &self,
         positions: Vec<u64>,
     ) -> Result<BTreeMap<u64, Option<Addressed>>, EngineError> {
-        let actor = &self.0.actor;
-        actor
+        self.actor
             .query(move |store, _| store.audiences(positions))
             .await
     }
@@ -100,10 +92,10 @@ impl AddressedMessages<'_> {
     ///
     /// As [`Self::participants`].
     pub async fn not_for_this_computer(
-        self,
+        &self,
         positions: Vec<u64>,
     ) -> Result<BTreeSet<u64>, EngineError> {
-        let me = Endpoint::computer(self.0.me().keys.signing);
+        let me = Endpoint::computer(self.me().keys.signing);
         let mut found = self.participants(positions).await?;
         found.retain(|_, message| !message.addressing.is_for(me));
         Ok(found.into_keys().collect())
@@ -115,13 +107,12 @@ impl AddressedMessages<'_> {
     ///
     /// As [`Self::participants`].
     pub async fn messages_for_phone(
-        self,
+        &self,
         phone: u64,
         before: Option<u64>,
         limit: usize,
     ) -> Result<Vec<StoredMessage>, EngineError> {
-        self.0
-            .read_messages(move |store| store.messages_for_phone(phone, before, limit))
+        self.read_messages(move |store| store.messages_for_phone(phone, before, limit))
             .await
     }
 
@@ -130,9 +121,8 @@ impl AddressedMessages<'_> {
     /// # Errors
     ///
     /// As [`Self::participants`].
-    pub async fn unread_difference(self, phone: u64) -> Result<i64, EngineError> {
-        let actor = &self.0.actor;
-        actor
+    pub async fn unread_difference(&self, phone: u64) -> Result<i64, EngineError> {
+        self.actor
             .query(move |store, _| store.unread_difference(phone))
             .await
     }
@@ -143,11 +133,10 @@ impl AddressedMessages<'_> {
     /// # Errors
     ///
     /// As [`Self::participants`].
-    pub async fn mark_read_on_phone(self, phone: u64, position: u64) -> Result<(), EngineError> {
-        let actor = &self.0.actor;
-        actor
+    pub async fn mark_read_on_phone(&self, phone: u64, position: u64) -> Result<(), EngineError> {
+        self.actor
             .change_store(move |store| store.note_read_on_phone(phone, position))
             .await?;
-        self.0.mark_read(position).await
+        self.mark_read(position).await
     }
 }

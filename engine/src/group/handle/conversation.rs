@@ -6,14 +6,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::app_message::AppMessage;
 use sealpost_protocol::conversation::MessageRef;
-use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::message_id::MessageId;
 use tokio::time::timeout;
 
 use super::Engine;
-use super::addressed::AddressedMessages;
 use crate::actor::subscription::Subscription;
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::group::conversation::{ConversationError, ConversationEvent, Options, Receipts};
@@ -61,8 +60,7 @@ impl Engine {
         position: u64,
         message: AppMessage,
     ) -> Result<MessageId, ConversationError> {
-        AddressedMessages(self)
-            .write(message, Some(position), Addressing::default())
+        self.write_to(message, Some(position), Addressing::default())
             .await
     }
 

@@ -41,7 +41,10 @@ impl Engine {
     /// # Errors
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
-    pub async fn individual_issues(&self, limit: usize) -> Result<Vec<StoredIssue>, EngineError> {
+    pub(crate) async fn individual_issues(
+        &self,
+        limit: usize,
+    ) -> Result<Vec<StoredIssue>, EngineError> {
         self.read_issues(Store::individual_issues, limit).await
     }
 

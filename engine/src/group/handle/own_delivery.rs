@@ -24,7 +24,7 @@ impl Engine {
     /// # Errors
     ///
     /// Fails if the relay can't be reached within five seconds, or if the group is closed.
-    pub async fn deliver_to_itself(&self) -> Result<(), RelayStepFailure> {
+    pub(crate) async fn deliver_to_itself(&self) -> Result<(), RelayStepFailure> {
         self.wait_until_connected().await?;
         let sent = self.actor.call(|device, _, _| {
             let returns = device.own_returns();

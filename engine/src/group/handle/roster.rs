@@ -9,12 +9,12 @@ use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::{Capabilities, ControlMessage, DeviceInfo};
 use sealpost_protocol::key::MemberId;
 
-use crate::os::system_rng;
 use super::Engine;
 use crate::core::error::EngineError;
 use crate::core::group::members::roster::MemberChange;
 use crate::core::group::message::Message;
 use crate::core::group::prekeys::Protection;
+use crate::os::system_rng;
 
 impl Engine {
     /// Returns the features that each other member supports. A member has no entry until its

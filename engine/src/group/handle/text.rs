@@ -16,13 +16,13 @@ use std::collections::btree_map::Entry;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::message_id::MessageId;
 
-use crate::os::system_rng;
 use super::Engine;
 use crate::core::error::EngineError;
 use crate::core::group::device::Device;
 use crate::core::group::history::UnreadFromPhones;
 use crate::core::group::message::AppMessageId;
 use crate::group::store::Store;
+use crate::os::system_rng;
 
 impl Engine {
     /// Returns whether this device has never been in a group with another, and isn't joining one.
@@ -42,7 +42,8 @@ impl Engine {
     ///
     /// As [`Self::send`].
     pub async fn write_text(&self, text: &str) -> Result<MessageId, EngineError> {
-        let body = AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut system_rng()).encode();
+        let body =
+            AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut system_rng()).encode();
         self.actor()
             .call(move |device, now_ms, _| device.handle_compose(body, None, now_ms))
             .await

@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::{Connection, params};
+use sealpost_protocol::addressing::{Addressee, Addressing, Endpoint};
 use sealpost_protocol::body::Body;
-use sealpost_protocol::internal::addressing::{Addressee, Addressing, Endpoint};
 use sealpost_protocol::name::DeviceName;
 
 use super::Store;

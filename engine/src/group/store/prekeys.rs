@@ -143,10 +143,10 @@ mod tests {
     use sealpost_protocol::wrapper::wrap;
     use sealpost_testkit::sqlcipher;
 
-    use crate::os::system_rng;
     use super::*;
     use crate::core::group::step::Change;
     use crate::group::store::tests::{Home, KEY};
+    use crate::os::system_rng;
 
     fn exchange(member: u8) -> (SigningPublic, Exchange) {
         let (member, relay) = (

@@ -2,7 +2,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use rusqlite::TransactionBehavior;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_protocol::manifest::{self, GroupId, Manifest, SignedManifest};

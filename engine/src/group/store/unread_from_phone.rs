@@ -3,8 +3,8 @@
 //! It also holds the messages that a phone has read past without seeing them (`addressed.rs`).
 
 use rusqlite::Connection;
+use sealpost_protocol::addressing::{Addressing, Endpoint};
 use sealpost_protocol::body::Body;
-use sealpost_protocol::internal::addressing::{Addressing, Endpoint};
 
 use super::Store;
 use crate::core::error::StorageFault;

@@ -6,7 +6,6 @@ use sealpost_protocol::link::key::{LinkId, LinkKey, Role};
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_protocol::name;
 
-use crate::os::system_rng;
 use super::entry::{Entry, Machine};
 use super::pairing::PairingEntry;
 use super::{Actor, LINKS_MAX};
@@ -20,6 +19,7 @@ use crate::link::info::{
 };
 use crate::link::links::PairingOptions;
 use crate::link::store::Of;
+use crate::os::system_rng;
 
 type Result<T> = std::result::Result<T, LinksError>;
 
@@ -35,7 +35,10 @@ impl Actor {
         let my_name = cleaned(&options.my_name)?;
         self.check_room()?;
         let now_ms = self.now_ms;
-        let (key, id) = (LinkKey::generate(&mut system_rng()), LinkId::generate(&mut system_rng()));
+        let (key, id) = (
+            LinkKey::generate(&mut system_rng()),
+            LinkId::generate(&mut system_rng()),
+        );
         let expires_at_ms = now_ms.saturating_add(LINK_PAIRING_MS);
         let code = PairingCode::new(
             &options.shown_url.to_text(),
@@ -176,7 +179,9 @@ impl Actor {
     /// Ends a link, because the person wants it.
     pub(super) fn end_link(&mut self, name: &LinkName) -> Result<()> {
         let now_ms = self.now_ms;
-        self.entry(name)?.working()?.unpair(now_ms, &mut system_rng());
+        self.entry(name)?
+            .working()?
+            .unpair(now_ms, &mut system_rng());
         self.commit(name)
     }
 

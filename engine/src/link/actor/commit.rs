@@ -2,7 +2,6 @@
 
 use sealpost_protocol::link::payload::PayloadId;
 
-use crate::os::system_rng;
 use super::Actor;
 use super::call::View;
 use super::entry::{Entry, Machine, address};
@@ -18,6 +17,7 @@ use crate::link::error::LinksError;
 use crate::link::event::LinksEvent;
 use crate::link::info::LinkEnd;
 use crate::link::store::{EndRecord, LinkRecord, Of};
+use crate::os::system_rng;
 
 impl Actor {
     /// Begins: builds every machine, and goes on with what is to be erased.

@@ -1,11 +1,10 @@
 //! Tracks the mailboxes of ended links until their relays have erased them.
 
-
-use crate::os::system_rng;
 use super::Actor;
 use super::traffic::Traffic;
 use crate::core::link::{Answer, ClockJump, EraseRow, Erasure, LinkChange, LinkEffect, RequestId};
 use crate::link::transport::LinkAddress;
+use crate::os::system_rng;
 
 /// A mailbox that is to be erased.
 pub(super) struct Erasing {

@@ -6,7 +6,6 @@
 
 use sealpost_protocol::link::key::Role;
 
-use crate::os::system_rng;
 use super::Actor;
 use super::entry::{address, not_reached, place};
 use super::traffic::Traffic;
@@ -20,6 +19,7 @@ use crate::link::info::{LinkEnd, LinkInfo, LinkState, PairingInfo, PairingUrl};
 use crate::link::store::{EndRecord, Of};
 use crate::link::transport::LinkAddress;
 use crate::net::LinkFailure;
+use crate::os::system_rng;
 
 /// A pairing, until the person has seen how it ended.
 pub(super) struct PairingEntry {

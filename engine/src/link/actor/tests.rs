@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, Role};
 use sealpost_testkit::wait::until;
 

@@ -3,7 +3,7 @@
 use std::fs;
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::link::key::{
     Direction, LinkId, LinkKey, LinkKeys, LinkToken, MailboxId, Role,
 };

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use rand_core::{Rng};
+use rand_core::Rng;
 
 use super::SessionFault;
 use crate::core::backoff::Backoff;
@@ -46,7 +46,7 @@ impl Failures {
 #[cfg(test)]
 mod tests {
     use rand_chacha::ChaCha20Rng;
-    use rand_core::{SeedableRng};
+    use rand_core::SeedableRng;
 
     use super::*;
 

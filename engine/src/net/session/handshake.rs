@@ -10,12 +10,12 @@ use sealpost_protocol::version::{Dialect, PREFIX_ACCEPTED, Prefix};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::timeout;
 
-use crate::os::system_rng;
 use super::SessionFault;
 use super::record::RecordReader;
 use crate::core::status::ConnectFailure;
 use crate::net::dial::{IpRoute, RawConnection, Reader, Writer};
 use crate::net::timing::Timing;
+use crate::os::system_rng;
 
 /// A connection whose handshake is complete, with the cipher state for each direction.
 pub(crate) struct Open {
@@ -128,7 +128,8 @@ pub(crate) async fn greet(
     relay: Peer,
     mut raw: RawConnection,
 ) -> Result<Greeted, HandshakeFault> {
-    let (expect, hello) = channel::receive_start(relay.prefix, device, &relay.key, &mut system_rng())?;
+    let (expect, hello) =
+        channel::receive_start(relay.prefix, device, &relay.key, &mut system_rng())?;
     let (message, rest) = raw
         .round_trip(relay.prefix, &hello, RECEIVE_REPLY_BYTES)
         .await?;

@@ -12,7 +12,6 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{Notify, Semaphore, oneshot, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval_at, timeout};
 
-use crate::os::system_rng;
 use super::backoff::Failures;
 use super::dialect::DialectMemory;
 use super::drain::{Drain, Echo};
@@ -25,6 +24,7 @@ use crate::core::group::step::SessionId;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::net::dial::{Dialler, Reader, Writer, moved};
 use crate::net::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing, liveness_timeout};
+use crate::os::system_rng;
 use crate::os::tasks::{idle, sleep};
 
 /// How many acknowledgements are written at once.

@@ -13,7 +13,6 @@ use sealpost_protocol::frame::Refusal;
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, sleep_until};
 
-use crate::os::system_rng;
 use super::backoff::Failures;
 use super::extension::ExtensionSession;
 use super::{Report, Reporter, Route, SessionFault, batch};
@@ -22,6 +21,7 @@ use crate::core::group::step::{Push, PushOutcome};
 use crate::core::status::ConnectFailure;
 use crate::net::dial::Dialler;
 use crate::net::timing::Timing;
+use crate::os::system_rng;
 use crate::os::tasks::idle;
 
 /// How often a registration is renewed, so that it doesn't expire under a long Receive Session.

@@ -37,19 +37,20 @@ mod scenario;
 #[cfg(test)]
 mod scripted;
 mod scripts;
+mod tests;
 mod tokens;
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 
-pub use self::mutation::Mutation;
+pub(crate) use self::mutation::Mutation;
 use self::plan::Plan;
 use self::scenario::World;
 use super::History;
 
 /// Seeds of histories that failed once, which the tests run again. What a seed draws changes with
 /// the simulation, so `scripted` also keeps what failed, step by step.
-pub const SEEDS_THAT_FAILED: [u64; 12] = [
+pub(crate) const SEEDS_THAT_FAILED: [u64; 12] = [
     10,
     35,
     39,
@@ -66,19 +67,19 @@ pub const SEEDS_THAT_FAILED: [u64; 12] = [
 
 /// Runs the history of a seed.
 #[must_use]
-pub fn run(seed: u64) -> History {
+pub(crate) fn run(seed: u64) -> History {
     run_with(seed, None, false)
 }
 
 /// Runs the history of a seed and keeps its log.
 #[must_use]
-pub fn run_logged(seed: u64) -> History {
+pub(crate) fn run_logged(seed: u64) -> History {
     run_with(seed, None, true)
 }
 
 /// Runs the history of a seed with one check switched off.
 #[must_use]
-pub fn run_mutated(seed: u64, mutation: Mutation) -> History {
+pub(crate) fn run_mutated(seed: u64, mutation: Mutation) -> History {
     run_with(seed, Some(mutation), false)
 }
 

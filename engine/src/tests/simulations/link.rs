@@ -22,16 +22,17 @@ mod mutation;
 mod program;
 mod recording;
 mod store;
+mod tests;
 mod world;
 
-pub use account::{Account, History, Secrecy};
-pub use line::SeededRng;
-pub use mutation::Mutation;
+pub(crate) use account::{Account, History, Secrecy};
+pub(crate) use line::SeededRng;
+pub(crate) use mutation::Mutation;
 use world::World;
 
 /// Which events a history has besides lost requests, lost answers and crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Row {
+pub(crate) enum Row {
     /// None.
     Plain,
     /// The mailbox vanishes, as when it expires.
@@ -48,7 +49,7 @@ pub enum Row {
 
 impl Row {
     /// Every combination of faults.
-    pub const ALL: [Self; 6] = [
+    pub(crate) const ALL: [Self; 6] = [
         Self::Plain,
         Self::Vanishing,
         Self::RelayRestored,
@@ -59,7 +60,7 @@ impl Row {
 
     /// What the row is called.
     #[must_use]
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Plain => "none",
             Self::Vanishing => "mailbox vanishes",
@@ -88,7 +89,7 @@ impl Row {
 
 /// The rules that both devices follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rules {
+pub(crate) enum Rules {
     /// The engine's machine at both ends, as between two shells. The keys are fixed.
     Product,
     /// The engine's machine as a computer and its phone. Either may begin as an old release, which
@@ -102,7 +103,7 @@ pub enum Rules {
 
 /// Runs one history.
 #[must_use]
-pub fn run(row: Row, rules: Rules, seed: u64) -> History {
+pub(crate) fn run(row: Row, rules: Rules, seed: u64) -> History {
     match rules {
         Rules::Product => World::new(row, seed).run(),
         Rules::MovingKeys => World::with_phone(row, seed, None).run(),
@@ -113,7 +114,7 @@ pub fn run(row: Row, rules: Rules, seed: u64) -> History {
 
 /// Runs the histories of so many seeds from the first on.
 #[must_use]
-pub fn run_many(row: Row, rules: Rules, first: u64, histories: u64) -> Account {
+pub(crate) fn run_many(row: Row, rules: Rules, first: u64, histories: u64) -> Account {
     let mut account = Account::default();
     for seed in first..first.saturating_add(histories) {
         account.count(seed, &run(row, rules, seed));

@@ -26,18 +26,18 @@ mod published;
 mod rogue;
 mod scenario;
 mod schedule;
+mod tests;
 mod traffic;
 mod verdict;
 mod world;
 
 use std::ops::Range;
 
-pub use account::{Account, History, Standing};
-pub use fault::Fault;
-pub use rogue::Arts;
-pub use scenario::{Goal, SCENARIOS, Scenario};
-pub use traffic::{Admission, Traffic};
-pub use verdict::{Failure, Verdict};
+pub(crate) use account::{Account, History, Standing};
+pub(crate) use fault::Fault;
+pub(crate) use scenario::{SCENARIOS, Scenario};
+pub(crate) use traffic::{Admission, Traffic};
+pub(crate) use verdict::Failure;
 
 use device::Device;
 use machine::{Machine, Product};
@@ -45,7 +45,7 @@ use published::Published;
 
 /// The rule that the devices follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rule {
+pub(crate) enum Rule {
     /// The engine's.
     Product,
     /// The rule that `TrueSeal` published, as a baseline.
@@ -54,19 +54,24 @@ pub enum Rule {
 
 /// Runs one history.
 #[must_use]
-pub fn run(scenario: &Scenario, rule: Rule, seed: u64, fault: Fault) -> History {
+pub(crate) fn run(scenario: &Scenario, rule: Rule, seed: u64, fault: Fault) -> History {
     run_with(scenario, rule, seed, fault, false)
 }
 
 /// Runs one history and tells what happened in it.
 #[must_use]
-pub fn run_told(scenario: &Scenario, rule: Rule, seed: u64) -> History {
+pub(crate) fn run_told(scenario: &Scenario, rule: Rule, seed: u64) -> History {
     run_with(scenario, rule, seed, Fault::None, true)
 }
 
 /// Runs the histories of a range of seeds.
 #[must_use]
-pub fn run_many(scenario: &Scenario, rule: Rule, seeds: Range<u64>, fault: Fault) -> Account {
+pub(crate) fn run_many(
+    scenario: &Scenario,
+    rule: Rule,
+    seeds: Range<u64>,
+    fault: Fault,
+) -> Account {
     let mut account = Account::default();
     for seed in seeds {
         account.count(scenario, seed, &run(scenario, rule, seed, fault));

@@ -9,11 +9,12 @@
 //! once and is confirmed, and each deletion has arrived. The same seed gives the same history.
 
 mod scenario;
+mod tests;
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::conversation::Receipts;
-use sealpost_engine::core::message::{AppMessageId, MessageHandle};
+use crate::core::group::conversation::Receipts;
+use crate::core::group::message::{AppMessageId, MessageHandle};
 use sealpost_protocol::conversation::MessageRef;
 
 use self::scenario::World;
@@ -30,13 +31,13 @@ type Written = BTreeMap<AppMessageId, (usize, bool)>;
 
 /// Runs the history of `seed`.
 #[must_use]
-pub fn run(seed: u64) -> History {
+pub(crate) fn run(seed: u64) -> History {
     run_with(seed, false)
 }
 
 /// Runs the history of `seed`, and keeps its trace.
 #[must_use]
-pub fn run_logged(seed: u64) -> History {
+pub(crate) fn run_logged(seed: u64) -> History {
     run_with(seed, true)
 }
 
@@ -72,20 +73,20 @@ fn play(world: &mut World, count: usize) -> Verdict {
 
 /// The pushes that a burst of messages causes within a day.
 #[derive(Clone, Copy, Debug)]
-pub struct Burst {
+pub(crate) struct Burst {
     /// One for each message and recipient.
-    pub copies: u64,
+    pub(crate) copies: u64,
     /// Receipts, and requests for them.
-    pub receipts: u64,
+    pub(crate) receipts: u64,
     /// All the rest, such as queries, their answers and new prekeys.
-    pub others: u64,
+    pub(crate) others: u64,
 }
 
 /// Counts the pushes that a burst of `messages` causes in a group.
 ///
 /// The messages are written `interval_ms` apart. `None` unless all are confirmed by everybody.
 #[must_use]
-pub fn burst(members: usize, messages: u64, interval_ms: u64) -> Option<Burst> {
+pub(crate) fn burst(members: usize, messages: u64, interval_ms: u64) -> Option<Burst> {
     let mut world = World::of_seed(1);
     world.found_group(members).ok()?;
     world.run_for(MINUTE_MS).ok()?;

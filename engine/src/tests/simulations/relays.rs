@@ -16,17 +16,18 @@ mod judge;
 mod mishaps;
 mod mutation;
 mod scenario;
+mod tests;
 mod trace;
 mod users;
 mod wiretap;
-pub mod year;
+pub(crate) mod year;
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
 use self::judge::Theft;
-pub use self::mutation::Mutation;
+pub(crate) use self::mutation::Mutation;
 use self::scenario::{Ending, Relays, World};
 use super::world::clock::{DAY_MS, MINUTE_MS};
 use super::world::{History, Verdict};
@@ -51,13 +52,13 @@ const RECOVERY_MS: u64 = 30 * MINUTE_MS;
 
 /// Runs the history of `seed`.
 #[must_use]
-pub fn run(seed: u64) -> History {
+pub(crate) fn run(seed: u64) -> History {
     run_in(world_of(seed), play)
 }
 
 /// Runs the history of `seed` and keeps its trace.
 #[must_use]
-pub fn run_logged(seed: u64) -> History {
+pub(crate) fn run_logged(seed: u64) -> History {
     let mut world = world_of(seed);
     world.is_logged = true;
     run_in(world, play)
@@ -65,7 +66,7 @@ pub fn run_logged(seed: u64) -> History {
 
 /// Runs the history of `seed` with devices that break one rule.
 #[must_use]
-pub fn run_mutated(seed: u64, mutation: Mutation) -> History {
+pub(crate) fn run_mutated(seed: u64, mutation: Mutation) -> History {
     let mut world = world_of(seed);
     world.mutation = Some(mutation);
     world.has_mishaps = false;

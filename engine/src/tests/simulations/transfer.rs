@@ -15,6 +15,7 @@
 mod device;
 mod disk;
 mod relay;
+mod tests;
 mod world;
 
 /// A broken invariant.
@@ -22,30 +23,30 @@ type Violation = String;
 
 /// What happened in one history.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct History {
+pub(crate) struct History {
     /// The invariant that was broken, if any.
-    pub violation: Option<String>,
+    pub(crate) violation: Option<String>,
     /// Steps taken.
-    pub steps: u64,
+    pub(crate) steps: u64,
     /// Crashes of devices and of the relay.
-    pub crashes: u64,
+    pub(crate) crashes: u64,
     /// Chunks that were sent or requested more than once.
-    pub repeated_chunks: u64,
+    pub(crate) repeated_chunks: u64,
     /// Recipients that have saved the files in the end.
-    pub arrivals: u64,
+    pub(crate) arrivals: u64,
     /// The faults, user actions and changes of state, if asked for.
-    pub log: Vec<String>,
+    pub(crate) log: Vec<String>,
 }
 
 /// Runs the history of `seed`.
 #[must_use]
-pub fn run(seed: u64) -> History {
+pub(crate) fn run(seed: u64) -> History {
     world::World::new(seed, false).run()
 }
 
 /// As [`run`], with a log.
 #[must_use]
-pub fn run_logged(seed: u64) -> History {
+pub(crate) fn run_logged(seed: u64) -> History {
     world::World::new(seed, true).run()
 }
 

@@ -32,12 +32,12 @@ use std::ops::{Deref, DerefMut};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::NoisePublic;
 
 use self::clock::{Events, START_MS};
-pub use self::history::History;
+pub(crate) use self::history::History;
 use self::key_log::KeyLog;
 use self::node::Node;
 use self::relay::{Relay, RelayPlan, relay_address};

@@ -15,14 +15,15 @@
 
 mod account;
 mod side;
+mod tests;
 mod world;
 
-pub use account::{Account, History};
+pub(crate) use account::Account;
 use world::World;
 
 /// Which events a history has besides lost connections, crashes and restarts of the server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Row {
+pub(crate) enum Row {
     /// None.
     Plain,
     /// The server prunes the mailbox.
@@ -39,7 +40,7 @@ pub enum Row {
 
 impl Row {
     /// Every combination of faults.
-    pub const ALL: [Self; 6] = [
+    pub(crate) const ALL: [Self; 6] = [
         Self::Plain,
         Self::Pruned,
         Self::RelayRestored,
@@ -50,7 +51,7 @@ impl Row {
 
     /// What the row is called.
     #[must_use]
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Plain => "none",
             Self::Pruned => "mailbox pruned",
@@ -80,7 +81,7 @@ impl Row {
 
 /// Runs so many histories, from a seed on.
 #[must_use]
-pub fn run_many(row: Row, first: u64, histories: u64) -> Account {
+pub(crate) fn run_many(row: Row, first: u64, histories: u64) -> Account {
     let mut account = Account::default();
     for seed in first..first.saturating_add(histories) {
         account.count(seed, &World::new(row, seed).run());

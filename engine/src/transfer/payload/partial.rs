@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
-use rand_core::{Rng};
+use rand_core::Rng;
 use sealpost_protocol::transfer::{FileAttributes, Listing};
 
 use crate::os::system_rng;

@@ -8,9 +8,9 @@ use std::sync::Mutex;
 use sealpost_protocol::limit::{TAG_BYTES, TRANSFER_BYTES_MAX};
 use sealpost_protocol::transfer::PayloadKey;
 
-use crate::os::system_rng;
 use crate::os::durable_file::create_private_directory;
 use crate::os::mutex::lock;
+use crate::os::system_rng;
 
 /// The size of the plaintext in one sealed block. Chunks don't align with blocks, so one block is
 /// decrypted twice for each chunk. Smaller blocks would need more memory for their keys.

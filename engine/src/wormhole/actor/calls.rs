@@ -3,11 +3,11 @@
 use sealpost_protocol::name;
 use sealpost_protocol::wormhole::Application;
 
-use crate::os::system_rng;
 use super::entry::{Entry, Machine};
 use super::{Actor, WORMHOLES_MAX};
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::wormhole::{Start, Wormhole, WormholeEnd, timing};
+use crate::os::system_rng;
 use crate::wormhole::error::WormholesError;
 use crate::wormhole::info::WormholeArrived;
 use crate::wormhole::name::WormholeName;
@@ -176,7 +176,9 @@ impl Actor {
         entry.of.relay = relay.to_text();
         entry.url = relay;
         for machine in entry.machines_mut() {
-            machine.wormhole.handle_clock_jump(now_ms, &mut system_rng());
+            machine
+                .wormhole
+                .handle_clock_jump(now_ms, &mut system_rng());
         }
         self.commit_call(name)
     }

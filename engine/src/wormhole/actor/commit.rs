@@ -5,7 +5,6 @@ use std::sync::Arc;
 use sealpost_protocol::name;
 use sealpost_protocol::wormhole::Application;
 
-use crate::os::system_rng;
 use super::Actor;
 use super::connection::{Connection, Reporter};
 use super::entry::{Entry, Machine};
@@ -15,6 +14,7 @@ use crate::core::timing::{STORE_BACKOFF_FIRST_MS, STORE_BACKOFF_MAX_MS};
 use crate::core::wormhole::{
     Start, Wormhole, WormholeChange, WormholeEffect, WormholeEnd, WormholeEvent, WormholeStep,
 };
+use crate::os::system_rng;
 use crate::wormhole::event::WormholesEvent;
 use crate::wormhole::name::WormholeName;
 use crate::wormhole::store::{Amount, Batch, WormholeRecord};

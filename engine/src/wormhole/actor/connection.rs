@@ -11,13 +11,13 @@ use tokio::sync::Semaphore;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::timeout;
 
-use crate::os::system_rng;
 use super::Actor;
 use super::call::WormholeInput;
 use crate::actor::channel::{Input, Shared};
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::net::text_socket::{Incoming, Socket};
 use crate::net::timing::WEBSOCKET_CLOSE_TIMEOUT;
+use crate::os::system_rng;
 use crate::wormhole::socket::{TOO_LARGE, connect};
 
 /// Frames that came and weren't looked at yet may take so much together.

@@ -1,13 +1,12 @@
 //! The actor's state for one lasting wormhole: its machines, connections and public view.
 
-
-use crate::os::system_rng;
 use super::connection::Connection;
 use super::{ARRIVED_BYTES_MAX, ARRIVED_ROWS_MAX};
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{Wormhole, WormholeEnd};
 use crate::net::LinkFailure;
+use crate::os::system_rng;
 use crate::wormhole::error::WormholesError;
 use crate::wormhole::info::{WormholeInfo, WormholeState, WormholesTrouble};
 use crate::wormhole::store::{Amount, Of};
@@ -117,7 +116,9 @@ impl Entry {
             return;
         };
         if rows >= ARRIVED_ROWS_MAX || bytes >= ARRIVED_BYTES_MAX {
-            machine.wormhole.set_taking(false, now_ms, &mut system_rng());
+            machine
+                .wormhole
+                .set_taking(false, now_ms, &mut system_rng());
         } else if rows <= ARRIVED_ROWS_MAX / 2 && bytes <= ARRIVED_BYTES_MAX / 2 {
             machine.wormhole.set_taking(true, now_ms, &mut system_rng());
         }

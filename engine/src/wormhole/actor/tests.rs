@@ -35,9 +35,9 @@ fn options(
 
 /// A wormhole that both sides have, without one.
 fn add(actor: &mut Actor) -> WormholeName {
-    let name = WormholeName::generate(&mut OsRng);
+    let name = WormholeName::generate(&mut system_rng());
     let start = Start::Seed(WormholeKey::from_bytes([3; 32]));
-    let wormhole = Wormhole::new(Application::Lasting, start, None, 0, &mut OsRng);
+    let wormhole = Wormhole::new(Application::Lasting, start, None, 0, &mut system_rng());
     let entry = Entry {
         of: Of {
             position: None,
@@ -66,7 +66,7 @@ async fn what_a_full_disk_refused_did_not_happen_and_its_number_is_given_again()
     let folder = tempfile::tempdir().unwrap();
     let (keys, id) = (
         Arc::new(MemoryStore::default()),
-        ProfileId::generate(&mut OsRng),
+        ProfileId::generate(&mut system_rng()),
     );
     let actor = start(options(folder.path(), &keys, id)).await.unwrap();
     let name = actor.call(|actor| Ok(add(actor))).await.unwrap();
@@ -98,7 +98,7 @@ async fn wormhole_that_cannot_be_rebuilt_backs_off_again_and_stays_listed() {
     let folder = tempfile::tempdir().unwrap();
     let (keys, id) = (
         Arc::new(MemoryStore::default()),
-        ProfileId::generate(&mut OsRng),
+        ProfileId::generate(&mut system_rng()),
     );
     let actor = start(options(folder.path(), &keys, id)).await.unwrap();
     let name = actor.call(|actor| Ok(add(actor))).await.unwrap();
@@ -140,7 +140,7 @@ async fn an_end_that_the_other_side_never_came_for_stays_on_the_list_with_what_w
     let folder = tempfile::tempdir().unwrap();
     let (keys, id) = (
         Arc::new(MemoryStore::default()),
-        ProfileId::generate(&mut OsRng),
+        ProfileId::generate(&mut system_rng()),
     );
     let at = |now_ms| WormholesOptions {
         clock: Arc::new(SteppedClock::new(now_ms)),
@@ -205,7 +205,7 @@ async fn too_much_that_nobody_handles_is_left_to_the_relay_by_count_and_by_bytes
         let folder = tempfile::tempdir().unwrap();
         let (keys, id) = (
             Arc::new(MemoryStore::default()),
-            ProfileId::generate(&mut OsRng),
+            ProfileId::generate(&mut system_rng()),
         );
         let actor = start(options(folder.path(), &keys, id)).await.unwrap();
         let name = actor.call(|actor| Ok(add(actor))).await.unwrap();
@@ -247,7 +247,7 @@ async fn a_store_without_its_key_is_not_opened_as_a_new_one() {
     let folder = tempfile::tempdir().unwrap();
     let (keys, id) = (
         Arc::new(MemoryStore::default()),
-        ProfileId::generate(&mut OsRng),
+        ProfileId::generate(&mut system_rng()),
     );
     let actor = start(options(folder.path(), &keys, id)).await.unwrap();
     actor.close().await;

@@ -1,7 +1,7 @@
 //! Tests that the wormhole store reads back exactly what was written.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::wormhole::frame::WormholeMailbox;
 use sealpost_protocol::wormhole::{
     Application, Nameplate, PakeSecret, Phase, Side, WormholeCode, WormholeKey,

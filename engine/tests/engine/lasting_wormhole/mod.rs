@@ -8,8 +8,9 @@ use futures_util::future::join_all;
 use rig::{Home, code_of, set_frame_limit, start_relay, two};
 use rusqlite::Connection;
 use sealpost_engine::core::issue::HandlerError;
-use sealpost_engine::core::wormhole::{WormholeEnd, WormholeTrouble};
-use sealpost_engine::wormhole::{WormholeState, WormholesError, WormholesTrouble};
+use sealpost_engine::wormhole::{
+    WormholeEnd, WormholeState, WormholeTrouble, WormholesError, WormholesTrouble,
+};
 use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_testkit::wait::until;
 use zeroize::Zeroizing;

@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use sealpost_engine::system_rng;
 use sealpost_engine::clock::SystemClock;
 use sealpost_engine::keys::MemoryStore;
 use sealpost_engine::profile::ProfileId;
+use sealpost_engine::system_rng;
 use sealpost_engine::wormhole::{
     WormholeInfo, WormholeName, WormholeState, Wormholes, WormholesOptions,
 };

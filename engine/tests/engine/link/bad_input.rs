@@ -2,11 +2,11 @@
 
 use std::fs;
 
-use sealpost_engine::core::error::StorageFault;
-use sealpost_engine::core::link::{Answer, LinkRequest, PageEnvelope};
+use sealpost_engine::StorageFault;
 use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore as _, KeyStoreError};
 use sealpost_engine::link::{
-    HttpTransport, LinkAddress, LinkTransport as _, Links, LinksOpenError,
+    Answer, HttpTransport, LinkAddress, LinkRequest, LinkTransport as _, Links, LinksOpenError,
+    PageEnvelope,
 };
 use sealpost_protocol::limit::{LINK_ENVELOPE_BYTES_MIN, LINK_PAGE_ENVELOPES_MAX};
 use sealpost_protocol::link::key::{Direction, LinkToken};

@@ -9,8 +9,7 @@ mod rig;
 mod unpairing;
 
 use rig::{Pair, info, nothing_left, numbered, received, send, send_all, start_relay};
-use sealpost_engine::core::link::timing::OUTBOX_ROWS_MAX;
-use sealpost_engine::link::{LinkContent, LinksError};
+use sealpost_engine::link::{LinkContent, LinksError, OUTBOX_ROWS_MAX};
 use sealpost_protocol::limit::LINK_BODY_BYTES_MAX;
 use sealpost_testkit::settle;
 use sealpost_testkit::wait::until;

@@ -50,13 +50,12 @@ async fn a_link_has_a_key_that_the_code_does_not_open_and_the_code_is_worthless_
         a.erasing() == 0 && b.erasing() == 0
     })
     .await;
-    let head = sealpost_engine::core::link::LinkRequest::Head(
-        sealpost_protocol::link::key::Direction::AToB,
-    );
+    let head =
+        sealpost_engine::link::LinkRequest::Head(sealpost_protocol::link::key::Direction::AToB);
     let answer = ask(&relay, &code_mailbox, head).await;
     assert!(matches!(
         answer,
-        sealpost_engine::core::link::Answer::Refused(refused) if refused.status == 404
+        sealpost_engine::link::Answer::Refused(refused) if refused.status == 404
     ));
     let late = late.open(&relay).await;
     for links in [&a, &b, &late] {

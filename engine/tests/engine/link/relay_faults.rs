@@ -1,7 +1,7 @@
 //! Relays that stop, lose everything or go back to yesterday, and a mailbox that is full:
 //! nothing is lost, and nothing arrives twice.
 
-use sealpost_engine::core::link::LinkRequest;
+use sealpost_engine::link::LinkRequest;
 use sealpost_protocol::limit::{LINK_ENVELOPE_BYTES_MIN, LINK_SLOTS};
 use sealpost_protocol::link::key::Direction;
 use sealpost_testkit::TestClock;

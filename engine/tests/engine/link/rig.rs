@@ -3,17 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use sealpost_engine::system_rng;
 use sealpost_engine::clock::Clock;
-use sealpost_engine::core::link::pairing::PairingPhase;
-use sealpost_engine::core::link::timing::ACK_DELAY_MS;
-use sealpost_engine::core::link::{Answer, LinkRequest};
 use sealpost_engine::keys::MemoryStore;
 use sealpost_engine::link::{
-    HttpTransport, LinkAddress, LinkContent, LinkInfo, LinkName, LinkPlace, LinkState,
-    LinkTransport as _, Links, LinksOptions, PairingOptions,
+    ACK_DELAY_MS, Answer, HttpTransport, LinkAddress, LinkContent, LinkInfo, LinkName, LinkPlace,
+    LinkRequest, LinkState, LinkTransport as _, Links, LinksOptions, PairingOptions, PairingPhase,
 };
 use sealpost_engine::profile::ProfileId;
+use sealpost_engine::system_rng;
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_relay::{Claims, WebLimits};
 use sealpost_testkit::wait::{until, until_async};

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
 
 use sealpost_engine::clock::Clock;
-use sealpost_engine::core::link::{Answer, Refused};
-use sealpost_engine::core::link::{LinkRequest, RefusedError};
-use sealpost_engine::link::{LinkEnd, LinkState, Links, LinksError};
+use sealpost_engine::link::{
+    Answer, LinkEnd, LinkRequest, LinkState, Links, LinksError, Refused, RefusedError,
+};
 use sealpost_relay::{Claims, WebConfig};
 use sealpost_testkit::TestClock;
 use sealpost_testkit::wait::until;

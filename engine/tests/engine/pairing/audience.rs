@@ -1,7 +1,7 @@
 //! Edits and resent messages reach only the members that were meant to see the original.
 
 use sealpost_engine::clock::{Clock as _, SystemClock};
-use sealpost_engine::core::conversation::Receipts;
+use sealpost_engine::group::Receipts;
 use sealpost_engine::keys::{GroupKeys, KeyItemName, KeyStore as _};
 use sealpost_engine::transfer::Transfers;
 use sealpost_protocol::control_message::Capabilities;

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use sealpost_engine::Engine;
-use sealpost_engine::core::catch_up::InboxState;
-use sealpost_engine::core::message::DeliveryState;
+use sealpost_engine::group::{DeliveryState, InboxState};
 use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until_async;
 use sealpost_testkit::{TestClock, TestRelay};

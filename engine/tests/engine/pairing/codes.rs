@@ -1,7 +1,7 @@
 //! Pairing codes that are refused (a device's own, used and cancelled ones), and the progress that
 //! a joiner reports while it waits.
 
-use sealpost_engine::core::error::EngineError;
+use sealpost_engine::EngineError;
 use sealpost_engine::core::event::{Event, JoinProgress, JoinRequest, PairingJoin, Spent};
 use sealpost_engine::core::status::Status;
 use sealpost_testkit::TestRelay;

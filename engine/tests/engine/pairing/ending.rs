@@ -4,11 +4,8 @@ use std::sync::Arc;
 
 use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::event::Event;
-use sealpost_engine::core::history::NoteKind;
-use sealpost_engine::core::membership::Cohesion;
-use sealpost_engine::core::relay_list::AddedServers;
 use sealpost_engine::core::status::{Status, StatusReason};
-use sealpost_engine::core::timing::LEAVING_WARNING_MS;
+use sealpost_engine::group::{AddedServers, Cohesion, LEAVING_WARNING_MS, NoteKind};
 use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until;
 use sealpost_testkit::{TestClock, TestRelay};
@@ -114,7 +111,7 @@ async fn membership_history_stays_readable_after_the_group_ends() {
     })
     .await;
 
-    let kinds = |notes: &[sealpost_engine::core::history::StoredNote]| -> Vec<(NoteKind, String)> {
+    let kinds = |notes: &[sealpost_engine::group::StoredNote]| -> Vec<(NoteKind, String)> {
         let lines = notes.iter().map(|stored| {
             let name = stored.note.member.name.as_str().to_owned();
             (stored.note.kind(), name)

@@ -2,13 +2,11 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::system_rng;
-use sealpost_engine::Engine;
 use sealpost_engine::clock::{Clock as _, SystemClock};
-use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::event::Event;
 use sealpost_engine::core::status::{ConnectFailure, Connection, Status, StatusReason};
 use sealpost_engine::keys::KeyStoreError;
+use sealpost_engine::{Engine, EngineError, system_rng};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_testkit::devices::text_body;

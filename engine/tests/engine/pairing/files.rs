@@ -14,16 +14,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use rand_core::{Rng as _};
-use sealpost_engine::system_rng;
+use rand_core::Rng as _;
 use sealpost_engine::clock::{Clock as _, SteppedClock, SystemClock};
-use sealpost_engine::core::relay_list::AddedServers;
-use sealpost_engine::internal::SealedFiles;
+use sealpost_engine::group::AddedServers;
+use sealpost_engine::system_rng;
 use sealpost_engine::transfer::{
-    Destination, Failure, Item, Outgoing, SendOptions, State, Status, TransferError, Transfers,
-    Wait,
+    Destination, Failure, Item, Outgoing, SealedFiles, SendOptions, State, Status, TransferError,
+    Transfers, Wait,
 };
-use sealpost_protocol::internal::addressing::Addressing;
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::limit::{CHUNK_BYTES, TRANSFER_LIFE_MS};
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::{
@@ -424,7 +423,9 @@ async fn a_save_fails_if_the_listing_does_not_match_the_offer() {
         .unwrap();
     let mut chunk = Vec::new();
     sealer
-        .seal(0, &mut chunk, &mut system_rng(), |_, _| Ok::<(), ChunkError>(()))
+        .seal(0, &mut chunk, &mut system_rng(), |_, _| {
+            Ok::<(), ChunkError>(())
+        })
         .unwrap();
     assert_eq!(a.transfers.put_chunk(sent.position, 0, chunk).await, Ok(1));
     let position = b.arrival(1).await;

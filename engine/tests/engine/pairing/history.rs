@@ -3,11 +3,10 @@
 
 use std::sync::Arc;
 
+use sealpost_engine::EngineError;
 use sealpost_engine::clock::{Clock as _, SystemClock};
-use sealpost_engine::core::error::EngineError;
-use sealpost_engine::core::history::DRAFT_BYTES_MAX;
 use sealpost_engine::core::issue::SendFailure;
-use sealpost_engine::core::message::DeliveryState;
+use sealpost_engine::group::{DRAFT_BYTES_MAX, DeliveryState};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until;

@@ -1,6 +1,6 @@
 //! Nothing identifying reaches the log, at the most verbose level.
 
-use sealpost_engine::core::relay_list::AddedServers;
+use sealpost_engine::group::AddedServers;
 use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until;
 use sealpost_testkit::{CapturedLog, TestRelay};

@@ -16,12 +16,11 @@ mod waiting;
 
 use std::fs;
 
-use sealpost_engine::OpenError;
-use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::event::Event;
-use sealpost_engine::core::message::DeliveryState;
 use sealpost_engine::core::status::{Connection, Status, StatusReason};
+use sealpost_engine::group::DeliveryState;
 use sealpost_engine::keys::KeyStoreError;
+use sealpost_engine::{EngineError, OpenError};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::devices::text_body;

@@ -1,7 +1,6 @@
 //! When an engine receives and sends, depending on how it was opened.
 
-use sealpost_engine::core::catch_up::InboxState;
-use sealpost_engine::core::message::DeliveryState;
+use sealpost_engine::group::{DeliveryState, InboxState};
 use sealpost_engine::{Engine, OpenError, OpenOptions, Protection};
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::devices::text_body;

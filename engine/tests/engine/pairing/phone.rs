@@ -1,8 +1,8 @@
 //! Texts that an engine sends on behalf of its paired phone.
 
-use sealpost_engine::core::error::EngineError;
-use sealpost_engine::core::history::StoredMessage;
+use sealpost_engine::EngineError;
 use sealpost_engine::core::status::Status;
+use sealpost_engine::group::StoredMessage;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::name::DeviceName;
 use sealpost_testkit::TestRelay;

@@ -1,7 +1,7 @@
 //! Waiting for the steps of pairing, and for receipts.
 
-use sealpost_engine::core::error::EngineError;
-use sealpost_engine::core::relay_list::AddedServers;
+use sealpost_engine::EngineError;
+use sealpost_engine::group::AddedServers;
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::within;
 

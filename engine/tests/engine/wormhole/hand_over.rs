@@ -1,9 +1,9 @@
 //! Things that are handed over by a code, at a real relay.
 
-use sealpost_engine::core::hand_over::{Contents, HandOverEnd, Parcel, Stage};
 use sealpost_engine::link::LinkFailure;
 use sealpost_engine::transfer::by_code::Exchange;
 use sealpost_engine::wormhole::Standing;
+use sealpost_engine::wormhole::hand_over::{Contents, HandOverEnd, Parcel, Stage};
 use sealpost_testkit::TestClock;
 
 use super::*;

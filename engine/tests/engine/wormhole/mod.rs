@@ -7,9 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use sealpost_engine::clock::SystemClock;
-use sealpost_engine::core::wormhole::{Start, WormholeEnd, WormholeEvent};
 use sealpost_engine::link::RelayUrl;
-use sealpost_engine::wormhole::{Meeting, MeetingEvent};
+use sealpost_engine::wormhole::{Meeting, MeetingEvent, Start, WormholeEnd, WormholeEvent};
 use sealpost_protocol::wormhole::{Application, WormholeCode};
 use sealpost_relay::{Rate, WebConfig};
 use sealpost_testkit::TestRelay;

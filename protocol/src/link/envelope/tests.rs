@@ -1,14 +1,21 @@
 use proptest::prelude::*;
 
-use crate::vectors::system_rng;
 use super::*;
 use crate::link::vectors;
 use crate::vectors::Given;
+use crate::vectors::system_rng;
 
 const AT: u64 = 7;
 
 fn sealed(payload: &[u8]) -> Vec<u8> {
-    seal(&vectors::keys(), Direction::AToB, AT, payload, &mut system_rng()).unwrap()
+    seal(
+        &vectors::keys(),
+        Direction::AToB,
+        AT,
+        payload,
+        &mut system_rng(),
+    )
+    .unwrap()
 }
 
 fn opened(bytes: &[u8]) -> Result<OpenedLinkEnvelope, OpenError> {
@@ -197,7 +204,13 @@ fn wrong_padding_is_malformed() {
 #[test]
 fn sequences_out_of_range_are_neither_sealed_nor_opened() {
     for sequence in [0, LINK_SEQUENCE_MAX + 1, u64::MAX] {
-        let answer = seal(&vectors::keys(), Direction::AToB, sequence, b"", &mut system_rng());
+        let answer = seal(
+            &vectors::keys(),
+            Direction::AToB,
+            sequence,
+            b"",
+            &mut system_rng(),
+        );
         assert_eq!(answer, Err(SealError::Sequence));
         let mut bytes = sealed(b"");
         bytes[2..HEADER_BYTES].copy_from_slice(&sequence.to_be_bytes());
@@ -205,7 +218,14 @@ fn sequences_out_of_range_are_neither_sealed_nor_opened() {
         assert_eq!(answer, Err(OpenError::Malformed));
     }
     let keys = vectors::keys();
-    let last = seal(&keys, Direction::AToB, LINK_SEQUENCE_MAX, b"", &mut system_rng()).unwrap();
+    let last = seal(
+        &keys,
+        Direction::AToB,
+        LINK_SEQUENCE_MAX,
+        b"",
+        &mut system_rng(),
+    )
+    .unwrap();
     let opened = open(&keys, Direction::AToB, LINK_SEQUENCE_MAX, Some(7), &last).unwrap();
     assert_eq!(opened.sequence, LINK_SEQUENCE_MAX);
 }
@@ -270,7 +290,14 @@ fn the_vector_of_a_later_epoch_is_met() {
 #[test]
 fn keys_open_their_own_epoch_and_later_ones_only() {
     for written in 0..4 {
-        let bytes = seal(&keys_in(written), Direction::AToB, AT, b"", &mut system_rng()).unwrap();
+        let bytes = seal(
+            &keys_in(written),
+            Direction::AToB,
+            AT,
+            b"",
+            &mut system_rng(),
+        )
+        .unwrap();
         for read in 0..4 {
             let opened = open_forward(&keys_in(read), Direction::AToB, AT, None, &bytes);
             assert_eq!(opened.err(), (written < read).then_some(OpenError::Forged));

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sha2::{Digest as _, Sha256};
 
 use super::readings::CodeReadings;

@@ -9,6 +9,8 @@
 //! `wormhole.util.to_bytes` normalises it. The other direction, a body sealed here and opened
 //! there, runs with the real client in the engine's tests.
 
+use rand_chacha::ChaCha20Rng;
+use rand_core::SeedableRng as _;
 use serde_json::Value;
 
 use super::*;

@@ -14,7 +14,6 @@ use sealpost_protocol::limit::MALFORMED_FRAMES_MAX;
 use sealpost_protocol::version::Prefix;
 use tokio::sync::mpsc;
 
-use crate::os::system_rng;
 use super::ending::Ending;
 use super::greeting::read_prefix;
 use super::record_reader::RecordReader;
@@ -23,6 +22,7 @@ use super::socket::Socket;
 use super::{NativeEndpoint, before_deadline, extension, wire};
 use crate::backend::admission::Submission;
 use crate::limits::charged_bytes;
+use crate::os::system_rng;
 use crate::store::{PutFailure, PutRefusal, PutRoom, PutTicket, StoreError};
 
 /// How many frames the relay reads ahead of its answers. Devices pipeline up to 32 pushes.

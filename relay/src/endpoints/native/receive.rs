@@ -23,7 +23,6 @@ use sealpost_protocol::limit::MALFORMED_FRAMES_MAX;
 use sealpost_protocol::version::{Dialect, Prefix};
 use tokio::sync::Notify;
 
-use crate::os::system_rng;
 use super::ending::Ending;
 use super::greeting::read_prefix;
 use super::record_reader::RecordReader;
@@ -32,6 +31,7 @@ use super::socket::Socket;
 use super::{NativeEndpoint, before_deadline, wire};
 use crate::backend::OpenInbox;
 use crate::endpoints::native::access::Standing;
+use crate::os::system_rng;
 use crate::store::BlobId;
 
 /// How long the relay tries to send its final error frames before it closes a session.

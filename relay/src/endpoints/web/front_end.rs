@@ -10,14 +10,14 @@ use axum::body::Body;
 use axum::http::header::UPGRADE;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, Response, StatusCode};
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::limit::FRONT_END_PATH;
 
-use crate::os::system_rng;
 use super::host;
 use crate::config::Authority;
 use crate::endpoints::link;
 use crate::os::lock;
+use crate::os::system_rng;
 
 /// A port's front end, which can change while the port is open.
 pub(crate) struct FrontEnd {

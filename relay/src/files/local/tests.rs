@@ -8,11 +8,11 @@ use sealpost_protocol::limit::CHUNK_BYTES;
 use sealpost_protocol::transfer::{Layout, PayloadKey};
 use sealpost_testkit::wait::blocking_until;
 
-use crate::os::system_rng;
 use super::*;
 use crate::config::FilesConfig;
 use crate::files::record::Record;
 use crate::os::clock::SystemClock;
+use crate::os::system_rng;
 
 const MIB: u64 = CHUNK_BYTES as u64;
 const FLOOR: u64 = 100 * MIB;

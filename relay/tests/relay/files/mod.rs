@@ -7,12 +7,12 @@ mod sessions;
 use std::io;
 use std::path::PathBuf;
 
-use sealpost_testkit::system_rng;
 use sealpost_protocol::extension::{Rejection, Request, Response};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{CHUNK_BYTES, TAG_BYTES};
 use sealpost_protocol::transfer::{Layout, PayloadKey, ReleaseToken, UploadSecret};
 use sealpost_testkit::TestRelay;
+use sealpost_testkit::system_rng;
 use sealpost_testkit::wait::within;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 

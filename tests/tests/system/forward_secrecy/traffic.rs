@@ -7,7 +7,7 @@ use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::copy_control::CopyControl;
 use sealpost_protocol::envelope::OpenedEnvelope;
-use sealpost_protocol::internal::repair::RepairFields;
+use sealpost_protocol::repair::RepairFields;
 use sealpost_tests::fixtures::file_tree::write_random;
 use sealpost_tests::fixtures::kept_data::{receive, texts};
 use sealpost_tests::fixtures::process::wait_until;

@@ -233,7 +233,7 @@ impl Program {
     /// The kind of program that answers a greeting in TLS, or a question in HTTP, like this;
     /// `None` where the bytes tell nothing.
     #[must_use]
-    pub fn of_answer(bytes: &[u8]) -> Option<Self> {
+    pub(crate) fn of_answer(bytes: &[u8]) -> Option<Self> {
         match bytes {
             [b'S', b'S', b'H', b'-', ..] => Some(Self::Ssh),
             // A handshake or an alert, of any version of the record layer.

@@ -3,14 +3,14 @@
 use super::{ClockOf, RelayStepFailure};
 
 /// What a difference has to be at least to matter: clocks that nobody sets drift by seconds.
-pub const CLOCK_OFF_MS: u64 = 2 * 60 * 1_000;
+pub(crate) const CLOCK_OFF_MS: u64 = 2 * 60 * 1_000;
 
 /// Before this, nothing of this program existed: 2025-01-01. A clock that says so is off.
 const EARLIEST_MS: u64 = 1_735_689_600_000;
 
 /// What says what time it is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ClockFacts {
+pub(crate) struct ClockFacts {
     /// This computer's clock.
     pub here_ms: u64,
     /// The relay's, at the same moment.
@@ -23,13 +23,13 @@ pub struct ClockFacts {
 impl ClockFacts {
     /// Whether anything but this computer says what time it is.
     #[must_use]
-    pub const fn has_witness(&self) -> bool {
+    pub(crate) const fn has_witness(&self) -> bool {
         self.relay_ms.is_some() || self.messages_off_ms.is_some() || self.here_ms < EARLIEST_MS
     }
 
     /// What is wrong with the clocks, if something is.
     #[must_use]
-    pub fn failure(&self) -> Option<RelayStepFailure> {
+    pub(crate) fn failure(&self) -> Option<RelayStepFailure> {
         let ahead_of_relay = self.relay_ms.map(|relay_ms| ahead(self.here_ms, relay_ms));
         let off = |ahead_ms: &i64| ahead_ms.unsigned_abs() >= CLOCK_OFF_MS;
         let (ahead_ms, of) = match (ahead_of_relay.filter(off), self.messages_off_ms) {

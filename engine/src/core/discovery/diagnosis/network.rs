@@ -27,7 +27,7 @@ const TUNNEL_WORDS: [&str; 3] = ["vpn", "wireguard", "wintun"];
 
 /// One address of one interface of this computer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct InterfaceLook<'a> {
+pub(crate) struct InterfaceLook<'a> {
     /// What the system calls the interface.
     pub name: &'a str,
     /// The address.
@@ -75,7 +75,7 @@ impl InterfaceLook<'_> {
 
 /// Where an address lies, the nearest first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Place {
+pub(crate) enum Place {
     /// On this computer.
     Here,
     /// In a network that this computer is in.
@@ -89,7 +89,7 @@ pub enum Place {
 
 /// What the system knows of a computer in this network after something was to be sent to it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Neighbour {
+pub(crate) enum Neighbour {
     /// It is none, or the system tells nobody.
     #[default]
     Unknown,
@@ -104,7 +104,7 @@ pub enum Neighbour {
 impl Neighbour {
     /// Reads it off the state of a neighbour in the tables of Linux; `None` where there is none.
     #[must_use]
-    pub const fn of_state(state: Option<u16>) -> Self {
+    pub(crate) const fn of_state(state: Option<u16>) -> Self {
         const INCOMPLETE: u16 = 0x01;
         const REACHABLE: u16 = 0x02;
         const STALE: u16 = 0x04;
@@ -177,7 +177,7 @@ impl System {
 
 /// The network around this computer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NetworkFacts {
+pub(crate) struct NetworkFacts {
     /// Whether it is in any network.
     pub has_network: bool,
     /// Where the relay's address lies.
@@ -206,7 +206,7 @@ impl NetworkFacts {
     /// Reads them off the interfaces, the relay's address and the address of this computer that
     /// the system would choose to reach it.
     #[must_use]
-    pub fn of(
+    pub(crate) fn of(
         interfaces: &[InterfaceLook<'_>],
         target: Option<IpAddr>,
         source: Option<IpAddr>,
@@ -226,13 +226,13 @@ impl NetworkFacts {
 
     /// Whether what is meant for the network that this computer is in goes into a tunnel instead.
     #[must_use]
-    pub const fn goes_astray(&self) -> bool {
+    pub(crate) const fn goes_astray(&self) -> bool {
         self.by_tunnel && matches!(self.place, Place::SameNetwork)
     }
 
     /// Whether nothing that was meant for the relay's computer has left this one.
     #[must_use]
-    pub const fn is_kept_in(&self) -> bool {
+    pub(crate) const fn is_kept_in(&self) -> bool {
         !self.by_tunnel
             && matches!(self.place, Place::SameNetwork)
             && matches!(self.neighbour, Neighbour::Unasked)

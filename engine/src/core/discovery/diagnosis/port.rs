@@ -8,7 +8,7 @@ use crate::core::status::ConnectFailure;
 
 /// What came of connecting to a port.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum PortFact {
+pub(crate) enum PortFact {
     /// Nobody tried.
     #[default]
     Untried,
@@ -30,7 +30,7 @@ pub enum PortFact {
 impl PortFact {
     /// Whether the relay's computer answered, whatever it said.
     #[must_use]
-    pub const fn is_answer(self) -> bool {
+    pub(crate) const fn is_answer(self) -> bool {
         matches!(self, Self::Open | Self::Refused)
     }
 
@@ -50,7 +50,7 @@ impl PortFact {
 
     /// What is told of it as a failure; `None` for an open port.
     #[must_use]
-    pub const fn failure(self) -> Option<ConnectFailure> {
+    pub(crate) const fn failure(self) -> Option<ConnectFailure> {
         match self {
             Self::Open => None,
             Self::Refused => Some(ConnectFailure::Refused),
@@ -62,7 +62,7 @@ impl PortFact {
 /// Picks the address whose result best explains why a port is unreachable. On a tie the nearest
 /// address wins, because more is known about its network.
 #[must_use]
-pub fn most_telling(
+pub(crate) fn most_telling(
     tried: &[(IpAddr, PortFact)],
     interfaces: &[InterfaceLook<'_>],
 ) -> Option<(IpAddr, PortFact)> {

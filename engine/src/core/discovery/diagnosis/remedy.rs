@@ -21,7 +21,7 @@ pub struct Mend {
 /// commands for the system `here`. A problem on the relay's computer gets commands for every
 /// system, because the relay's is unknown.
 #[must_use]
-pub fn mends(cause: Cause, relay: &RelayAddress, web_port: u16, here: System) -> Vec<Mend> {
+pub(crate) fn mends(cause: Cause, relay: &RelayAddress, web_port: u16, here: System) -> Vec<Mend> {
     let is_meant = |system: &System| cause.mended_at() == MendedAt::Relay || *system == here;
     SYSTEMS
         .into_iter()

@@ -3,7 +3,7 @@
 //! Its *participants* are the device that it was written on and its addressees. Replies, actions
 //! and file notices stay among them. The rules are in `docs/wire/addressing.md`.
 
-use sealpost_protocol::internal::addressing::{Addressee, Addressing, Endpoint};
+use sealpost_protocol::addressing::{Addressee, Addressing, Endpoint};
 use sealpost_protocol::key::SigningPublic;
 
 /// The participants of an addressed message.

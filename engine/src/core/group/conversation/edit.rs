@@ -3,9 +3,9 @@
 //! Edits can arrive in any order, and all devices must end with the same text. The highest version
 //! wins, then the greater text. The original has version 0. See `docs/wire/conversation.md`.
 
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::with_text;
-use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 
 use crate::core::group::message::AppMessageId;

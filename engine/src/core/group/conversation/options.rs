@@ -1,9 +1,9 @@
 //! The group's [`Options`], of which the disappearing-message timer is shared with the members.
 
 use sealpost_protocol::conversation::{Action, Attributes};
-use sealpost_protocol::internal::repair::Setting;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::limit::{LIFETIME_S_MAX, LIFETIME_S_MIN};
+use sealpost_protocol::repair::Setting;
 
 use super::{Options, Receipts};
 use crate::core::group::context::Context;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::control_message::{Capabilities, ControlMessage, MemberAnnouncement};
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
@@ -22,7 +22,7 @@ impl Device {
     /// Returns the capabilities that the other members have announced. A member is absent from the
     /// map until its announcement has arrived.
     #[must_use]
-    pub fn capabilities(&self) -> BTreeMap<MemberId, Capabilities> {
+    pub(crate) fn capabilities(&self) -> BTreeMap<MemberId, Capabilities> {
         let announced = |Member { keys, .. }: &Member| {
             let stated = self.cx.members.capabilities(&keys.signing)?;
             Some((keys.signing.member_id(), stated))
@@ -32,7 +32,7 @@ impl Device {
 
     /// Returns for each other member whether the messages to and from it have forward secrecy.
     #[must_use]
-    pub fn protection(&self, now_ms: u64) -> BTreeMap<MemberId, Protection> {
+    pub(crate) fn protection(&self, now_ms: u64) -> BTreeMap<MemberId, Protection> {
         let mut protection = self.exchanges.protection(&self.cx, now_ms);
         let outdated = self.outdated_members(now_ms);
         protection.extend(outdated.map(|keys| (keys.signing.member_id(), Protection::TooOld)));
@@ -56,7 +56,7 @@ impl Device {
     /// # Errors
     ///
     /// [`ConversationError::NameTaken`].
-    pub fn check_name(&self, name: &str) -> Result<(), ConversationError> {
+    pub(crate) fn check_name(&self, name: &str) -> Result<(), ConversationError> {
         let name = DeviceName::clean(name, &self.cx.own_key());
         match self.cx.members.others().any(|of| of.name.looks_like(&name)) {
             true => Err(ConversationError::NameTaken),
@@ -69,7 +69,11 @@ impl Device {
     /// # Errors
     ///
     /// As [`Device::check_name`].
-    pub fn handle_rename(&mut self, name: &str, now_ms: u64) -> Result<(), ConversationError> {
+    pub(crate) fn handle_rename(
+        &mut self,
+        name: &str,
+        now_ms: u64,
+    ) -> Result<(), ConversationError> {
         self.check_name(name)?;
         let (me, cx) = (self.cx.own_key(), &mut self.cx);
         let name = DeviceName::clean(name, &me);

@@ -2,12 +2,12 @@
 //!
 //! The rules are in `docs/wire/several-relays.md`.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::copy_control;
 use sealpost_protocol::copy_control::CopyControl;
-use sealpost_protocol::internal::repair::{RepairFields, Request};
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic};
+use sealpost_protocol::repair::{RepairFields, Request};
 
 use super::Device;
 use crate::core::group::outbox::holds::Holds;
@@ -84,12 +84,7 @@ impl Device {
         }
     }
 
-    pub(super) fn push_answers(
-        &mut self,
-        holds: &Holds,
-        now_ms: u64,
-        rng: &mut impl CryptoRng,
-    ) {
+    pub(super) fn push_answers(&mut self, holds: &Holds, now_ms: u64, rng: &mut impl CryptoRng) {
         for (member, answers) in std::mem::take(&mut self.owed_answers) {
             let to = self.cx.members.get(&member).map(|member| member.keys);
             let Some(to) = to.filter(|_| !answers.is_empty()) else {
@@ -120,12 +115,7 @@ impl Device {
         }
     }
 
-    pub(super) fn push_queries(
-        &mut self,
-        holds: &Holds,
-        now_ms: u64,
-        rng: &mut impl CryptoRng,
-    ) {
+    pub(super) fn push_queries(&mut self, holds: &Holds, now_ms: u64, rng: &mut impl CryptoRng) {
         let released = holds.released().iter().map(|to| to.noise).collect();
         for query in self.cx.outbox.take_queries(&released, now_ms) {
             let member = &query.recipient.signing;

@@ -4,12 +4,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
+use sealpost_protocol::addressing::{Addressee, Addressing, Endpoint};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::{
     Action, Attributes, MessageRef, ReceiptMessage, is_emoji, with_text,
 };
-use sealpost_protocol::internal::addressing::{Addressee, Addressing, Endpoint};
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::limit::{LIFETIME_S_MAX, LIFETIME_S_MIN};
 use sealpost_protocol::message_id::MessageId;
@@ -71,7 +71,7 @@ impl Device {
     /// # Errors
     ///
     /// As [`Device::handle_send`].
-    pub fn handle_compose(
+    pub(crate) fn handle_compose(
         &mut self,
         body: Vec<u8>,
         reply_to: Option<MessageRef>,
@@ -97,7 +97,7 @@ impl Device {
     /// # Errors
     ///
     /// [`ConversationError::NotEmoji`], or as [`Device::handle_send`].
-    pub fn handle_react(
+    pub(crate) fn handle_react(
         &mut self,
         target: MessageRef,
         body: &[u8],
@@ -121,7 +121,7 @@ impl Device {
     ///
     /// [`ConversationError::NotAuthor`], [`ConversationError::NotText`], or as
     /// [`Device::handle_send`].
-    pub fn handle_edit(
+    pub(crate) fn handle_edit(
         &mut self,
         target: MessageRef,
         body: &[u8],
@@ -162,7 +162,7 @@ impl Device {
     /// # Errors
     ///
     /// [`ConversationError::NotAuthor`], or as [`Device::handle_send`].
-    pub fn handle_delete_for_everyone(
+    pub(crate) fn handle_delete_for_everyone(
         &mut self,
         target: MessageRef,
         message: &MessageHandle,
@@ -178,7 +178,7 @@ impl Device {
     }
 
     /// Deletes messages whose lifetime is over. Their copies in the outbox are still sent.
-    pub fn handle_expired(&mut self, positions: impl IntoIterator<Item = u64>) {
+    pub(crate) fn handle_expired(&mut self, positions: impl IntoIterator<Item = u64>) {
         for position in positions {
             self.cx.save(Change::MessageDeleted { position });
         }
@@ -189,7 +189,7 @@ impl Device {
     /// # Errors
     ///
     /// [`ConversationError::LifetimeOutOfRange`], or as [`Device::handle_send`].
-    pub fn handle_set_timer(
+    pub(crate) fn handle_set_timer(
         &mut self,
         lifetime_s: Option<u32>,
         now_ms: u64,
@@ -215,19 +215,23 @@ impl Device {
     /// # Errors
     ///
     /// `groupNameEmpty` if `text` has no visible characters; `storage` if sequence numbers ran out.
-    pub fn handle_rename_group(&mut self, text: &str, now_ms: u64) -> Result<(), EngineError> {
+    pub(crate) fn handle_rename_group(
+        &mut self,
+        text: &str,
+        now_ms: u64,
+    ) -> Result<(), EngineError> {
         self.naming.rename(&mut self.cx, text, now_ms)
     }
 
     /// The group's name, if it has one.
     #[must_use]
-    pub fn group_name(&self) -> Option<&str> {
+    pub(crate) fn group_name(&self) -> Option<&str> {
         self.naming.text()
     }
 
     /// The group's settings for the conversation.
     #[must_use]
-    pub fn options(&self) -> Options {
+    pub(crate) fn options(&self) -> Options {
         self.options.get()
     }
 
@@ -313,12 +317,12 @@ impl Device {
 /// Receipts.
 impl Device {
     /// Sets which receipts this device sends, and tells the members.
-    pub fn handle_receipts(&mut self, receipts: Receipts) {
+    pub(crate) fn handle_receipts(&mut self, receipts: Receipts) {
         self.options.set_receipts(&mut self.cx, receipts);
     }
 
     /// Schedules read receipts, if enabled, for each author's messages up to the given counter.
-    pub fn handle_read(&mut self, counters: BTreeMap<SigningPublic, u64>, now_ms: u64) {
+    pub(crate) fn handle_read(&mut self, counters: BTreeMap<SigningPublic, u64>, now_ms: u64) {
         if self.options().receipts == Receipts::Read {
             for (author, counter) in counters {
                 self.peers.handle_read(&author, counter, now_ms);
@@ -327,7 +331,7 @@ impl Device {
     }
 
     /// Makes pending receipts due now, skipping the batching delay. Returns whether there are any.
-    pub fn handle_flush_receipts(&mut self) -> bool {
+    pub(crate) fn handle_flush_receipts(&mut self) -> bool {
         let holds = self.holds();
         self.peers.flush(holds.reachable())
     }
@@ -358,12 +362,7 @@ impl Device {
     }
 
     /// Pushes the receipts and receipt requests that are due.
-    pub(super) fn push_receipts(
-        &mut self,
-        holds: &Holds,
-        now_ms: u64,
-        rng: &mut impl CryptoRng,
-    ) {
+    pub(super) fn push_receipts(&mut self, holds: &Holds, now_ms: u64, rng: &mut impl CryptoRng) {
         let (receipts, cx) = (self.options().receipts, &mut self.cx);
         for to in holds.reachable() {
             for message in self.peers.take_due(cx, to, receipts, now_ms) {

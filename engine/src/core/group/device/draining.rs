@@ -1,6 +1,6 @@
 //! The order in which the parts act in a drain, and their timers.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 
 use super::Device;
 use crate::core::group::event::Event;
@@ -24,7 +24,7 @@ impl Device {
     /// 3. **Route** the copies, withdraw obsolete ones, and end the group if nothing is left to send.
     /// 4. **Push**, now that it is known which inboxes have been read, and who may be written to.
     /// 5. **Save** and report what the earlier stages have changed in memory.
-    pub fn drain(
+    pub(crate) fn drain(
         &mut self,
         now_ms: u64,
         rng: &mut impl CryptoRng,
@@ -43,7 +43,7 @@ impl Device {
     /// uncommitted messages again. Returns `None` if no run is ready, or if the pending step writes
     /// anything but received messages: the handler must not act on a group change whose commit may
     /// fail.
-    pub fn run_ahead(
+    pub(crate) fn run_ahead(
         &mut self,
         now_ms: u64,
         lookup: &impl Lookup,
@@ -59,7 +59,7 @@ impl Device {
     /// Returns the pending step if it holds only newly sent messages, so that `send` can commit and
     /// return without waiting for encryption. A [`Device::drain`] must follow to seal and push
     /// them.
-    pub fn drain_sends(&mut self) -> Option<Step> {
+    pub(crate) fn drain_sends(&mut self) -> Option<Step> {
         let step = &mut self.cx.step;
         step.holds_only_sends().then(|| std::mem::take(step))
     }
@@ -186,7 +186,7 @@ impl Device {
 /// Timers.
 impl Device {
     /// Fires the timers that are due. Call it at [`Device::next_wakeup`]; extra calls are harmless.
-    pub fn handle_wakeup(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_wakeup(&mut self, now_ms: u64, rng: &mut impl CryptoRng) {
         let cx = &mut self.cx;
         if cx.inbox.has_handler()
             && let Some(handled) = cx.inbox.handle_wakeup(now_ms, &mut cx.step)
@@ -216,7 +216,7 @@ impl Device {
     /// Returns when [`Device::handle_wakeup`] is next due, in Unix ms. The system clock can jump,
     /// so the shell should also check it periodically instead of sleeping until then.
     #[must_use]
-    pub fn next_wakeup(&self) -> Option<u64> {
+    pub(crate) fn next_wakeup(&self) -> Option<u64> {
         let (cx, holds) = (&self.cx, self.holds());
         // The timer for merging concurrent manifests doesn't run while the group is ending.
         let membership = cx.members.membership().filter(|_| cx.is_member());

@@ -8,7 +8,7 @@
 //!
 //! See `docs/wire/membership.md` for leaving and removal, and `docs/wire/delivery.md` for Revoke.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 
 use super::Device;
@@ -24,7 +24,7 @@ impl Device {
     /// # Errors
     ///
     /// `notMember` outside a group. Does nothing while it is being destroyed already.
-    pub fn handle_destroy(&mut self, now_ms: u64) -> Result<(), EngineError> {
+    pub(crate) fn handle_destroy(&mut self, now_ms: u64) -> Result<(), EngineError> {
         if !self.cx.phase().has_group() {
             return Err(self.cx.lifecycle.not_member());
         }
@@ -37,7 +37,7 @@ impl Device {
     /// # Errors
     ///
     /// `notMember` unless the group is ending.
-    pub fn handle_forget(&mut self) -> Result<(), EngineError> {
+    pub(crate) fn handle_forget(&mut self) -> Result<(), EngineError> {
         self.cx.lifecycle.request_wipe()
     }
 

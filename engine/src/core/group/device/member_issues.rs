@@ -18,7 +18,7 @@ use crate::core::group::step::Lookup;
 impl Device {
     /// Returns the issue of each member that has one, unless the user has dismissed it.
     #[must_use]
-    pub fn member_issues(&self) -> BTreeMap<MemberId, MemberIssue> {
+    pub(crate) fn member_issues(&self) -> BTreeMap<MemberId, MemberIssue> {
         let issues = self.contacts().filter_map(|(member, contact)| {
             if let Some(reporter) = self.comparisons.reporter_of(&self.cx.members, &member) {
                 return Some((

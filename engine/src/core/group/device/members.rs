@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::{self, ManifestHash, SignedManifest};
 
@@ -32,7 +32,7 @@ impl Device {
     /// # Errors
     ///
     /// `notMember` outside a group; `memberNotFound` for an unknown id or this device's own.
-    pub fn handle_remove(
+    pub(crate) fn handle_remove(
         &mut self,
         member: &MemberId,
         servers: AddedServers,
@@ -59,7 +59,7 @@ impl Device {
     /// `notMember` outside a group; `manifestAwaited` while every known manifest that lists this
     /// device also lists an unconfirmed member. In that case the request is stored, and the device
     /// leaves automatically once a suitable manifest arrives.
-    pub fn handle_leave(&mut self, now_ms: u64) -> Result<(), EngineError> {
+    pub(crate) fn handle_leave(&mut self, now_ms: u64) -> Result<(), EngineError> {
         let cx = &mut self.cx;
         if matches!(cx.phase(), Phase::Ending(ending) if ending != Ending::Destroyed) {
             return Ok(());
@@ -81,13 +81,13 @@ impl Device {
 
     /// The other members.
     #[must_use]
-    pub fn members(&self) -> Vec<Member> {
+    pub(crate) fn members(&self) -> Vec<Member> {
         self.cx.members.others().map(Member::of).collect()
     }
 
     /// The current manifest's version and hash: equal on all devices that agree.
     #[must_use]
-    pub fn manifest(&self) -> Option<(u64, ManifestHash)> {
+    pub(crate) fn manifest(&self) -> Option<(u64, ManifestHash)> {
         let current = self.cx.members.membership()?.current();
         Some((current.version(), current.hash()))
     }
@@ -95,7 +95,7 @@ impl Device {
     /// Returns whether the other members appear to share this device's view of the group, or `None`
     /// if it isn't a member. `heard` lists the members from which it has received a message.
     #[must_use]
-    pub fn cohesion(&self, heard: &BTreeSet<SigningPublic>) -> Option<Cohesion> {
+    pub(crate) fn cohesion(&self, heard: &BTreeSet<SigningPublic>) -> Option<Cohesion> {
         let membership = self.cx.members.membership()?;
         self.cx.is_member().then(|| membership.cohesion(heard))
     }

@@ -4,7 +4,6 @@
 //! the new member to their audience, and lists the edits and deletions that the member has missed.
 //! The rules are in `docs/wire/conversation.md` and `docs/wire/files-from-members.md`.
 
-use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::conversation::{Attributes, FileNotice, FileNoticeKind, HistoryNotice};
 use sealpost_protocol::key::{MemberId, SigningPublic};
 
@@ -24,7 +23,7 @@ impl Device {
     /// # Errors
     ///
     /// `memberNotFound`, or as [`Device::handle_send`].
-    pub fn handle_offer_history(
+    pub(crate) fn handle_offer_history(
         &mut self,
         to: &MemberId,
         body: &[u8],

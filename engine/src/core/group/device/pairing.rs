@@ -2,7 +2,7 @@
 //!
 //! See `docs/wire/pairing.md`.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::{ControlMessage, RefusalReason};
 use sealpost_protocol::manifest::{GroupId, Member};
@@ -22,7 +22,7 @@ impl Device {
     /// # Errors
     ///
     /// `notMember` while joining, or while a group ends.
-    pub fn handle_start_pairing(
+    pub(crate) fn handle_start_pairing(
         &mut self,
         now_ms: u64,
         rng: &mut impl CryptoRng,
@@ -42,7 +42,7 @@ impl Device {
     /// `pairingClosed` if the request isn't one of the open window; `removedBefore` or
     /// `keysMismatch` if its keys can't be admitted; `groupFull`; `storage` when the sequence
     /// numbers are used up.
-    pub fn handle_accept(
+    pub(crate) fn handle_accept(
         &mut self,
         request: JoinRequestId,
         now_ms: u64,
@@ -72,14 +72,14 @@ impl Device {
     }
 
     /// Declines a join request. The same device can't ask again in this pairing window.
-    pub fn handle_dismiss(&mut self, request: JoinRequestId) {
+    pub(crate) fn handle_dismiss(&mut self, request: JoinRequestId) {
         if self.invitations.dismiss(request) {
             self.cx.emit(Event::PairingChanged);
         }
     }
 
     /// Closes the pairing window, which invalidates its token.
-    pub fn handle_cancel_pairing(&mut self) {
+    pub(crate) fn handle_cancel_pairing(&mut self) {
         if self.invitations.close(Spent::Closed) {
             self.cx.emit(Event::PairingChanged);
         }
@@ -129,7 +129,11 @@ impl Device {
     ///
     /// `alreadyInGroup`, `invalidPairingToken` for this device's own token, or `storage` when
     /// the sequence numbers are used up.
-    pub fn handle_join(&mut self, token: &PairingToken, now_ms: u64) -> Result<(), EngineError> {
+    pub(crate) fn handle_join(
+        &mut self,
+        token: &PairingToken,
+        now_ms: u64,
+    ) -> Result<(), EngineError> {
         self.joining.start(&mut self.cx, token, now_ms)?;
         self.invitations.close(Spent::Closed);
         Ok(())
@@ -139,7 +143,7 @@ impl Device {
     ///
     /// New keys are needed because the request may still be accepted. The group would then list an
     /// absent device, and once it removed that device it would never admit the same keys again.
-    pub fn handle_cancel_join(&mut self, rng: &mut impl CryptoRng) {
+    pub(crate) fn handle_cancel_join(&mut self, rng: &mut impl CryptoRng) {
         if self.cx.phase() == Phase::PendingJoin {
             self.forget_group();
             self.cx.enter(Phase::NotJoined, None);
@@ -149,7 +153,7 @@ impl Device {
     }
 
     /// Records that the user confirmed the pairing words, which releases held outgoing messages.
-    pub fn handle_confirm_words(&mut self) {
+    pub(crate) fn handle_confirm_words(&mut self) {
         self.joining.confirm(&mut self.cx);
     }
 
@@ -160,7 +164,7 @@ impl Device {
     /// # Errors
     ///
     /// As [`Device::handle_leave`].
-    pub fn handle_refuse_words(
+    pub(crate) fn handle_refuse_words(
         &mut self,
         now_ms: u64,
         rng: &mut impl CryptoRng,
@@ -174,7 +178,7 @@ impl Device {
 
     /// Why the inviting device refused the pending join, if it did.
     #[must_use]
-    pub fn join_refusal(&self) -> Option<RefusalReason> {
+    pub(crate) fn join_refusal(&self) -> Option<RefusalReason> {
         self.joining.refusal(&self.cx)
     }
 
@@ -202,7 +206,7 @@ impl Device {
 /// Pairing on both devices.
 impl Device {
     /// Reports the result of an [`Effect::ComputeWords`](crate::core::group::step::Effect::ComputeWords).
-    pub fn handle_words(&mut self, target: WordsTarget, words: [String; 4]) {
+    pub(crate) fn handle_words(&mut self, target: WordsTarget, words: [String; 4]) {
         match target {
             WordsTarget::Request(id) => self.invitations.set_words(&mut self.cx, id, words),
             WordsTarget::Join(number) => self.joining.set_words(&mut self.cx, number, words),
@@ -211,7 +215,7 @@ impl Device {
 
     /// Returns whether the pairing words for `target` still need to be computed.
     #[must_use]
-    pub fn wants_words(&self, target: WordsTarget) -> bool {
+    pub(crate) fn wants_words(&self, target: WordsTarget) -> bool {
         match target {
             WordsTarget::Request(id) => self.invitations.wants_words(id),
             WordsTarget::Join(number) => self.joining.wants_words(number),
@@ -220,7 +224,7 @@ impl Device {
 
     /// Returns the open pairing window and the unfinished join, if any, for display.
     #[must_use]
-    pub fn pairing(&self) -> PairingState {
+    pub(crate) fn pairing(&self) -> PairingState {
         PairingState {
             window: self.invitations.describe(),
             join: self.joining.describe(&self.cx),

@@ -26,7 +26,7 @@ const MALFORMED: DeliveryIssue = DeliveryIssue::Unreadable(Unreadable::Malformed
 /// Blobs and the message handler.
 impl Device {
     /// Queues a blob that the relay delivered, to be processed when the machine is drained.
-    pub fn handle_deliver(&mut self, session: SessionId, blob: u64, envelope: Vec<u8>) {
+    pub(crate) fn handle_deliver(&mut self, session: SessionId, blob: u64, envelope: Vec<u8>) {
         let unwrapped = self.keyring().and_then(|keyring| keyring.open(&envelope));
         let outcome = unwrapped.unwrap_or_else(|| inbox::read(&envelope, &self.secrets().noise));
         self.handle_decrypted(session, blob, envelope, outcome);
@@ -52,24 +52,24 @@ impl Device {
 
     /// Raises a delivery issue for an unexpected frame from the relay. The shell closes the
     /// session.
-    pub fn handle_bad_frame(&mut self, now_ms: u64) {
+    pub(crate) fn handle_bad_frame(&mut self, now_ms: u64) {
         inbox::raise(MALFORMED, now_ms, &mut self.cx.step);
     }
 
     /// Records whether a message handler is registered. A running handler is allowed to finish.
-    pub fn handle_handler_set(&mut self, is_set: bool) {
+    pub(crate) fn handle_handler_set(&mut self, is_set: bool) {
         self.cx.inbox.set_handler(is_set);
     }
 
     /// Reports that `run` couldn't start because the message handler was removed in the meantime.
     /// The message is retried once [`Device::handle_handler_set`] reports a new handler.
-    pub fn handle_handler_missing(&mut self, run: HandlerRun) {
+    pub(crate) fn handle_handler_missing(&mut self, run: HandlerRun) {
         self.cx.inbox.set_handler(false);
         self.cx.inbox.handle_missing_handler(run);
     }
 
     /// Reports the result of a handler run. Failures are retried a limited number of times.
-    pub fn handle_handler_outcome(
+    pub(crate) fn handle_handler_outcome(
         &mut self,
         run: HandlerRun,
         outcome: Result<(), HandlerError>,

@@ -3,7 +3,7 @@
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;
-use sealpost_protocol::key::{MemberId, NoisePublic, SigningPublic};
+use sealpost_protocol::key::{MemberId, NoisePublic};
 
 use super::Device;
 use crate::core::group::relays::relay_access::{AccessPlan, RelayState, WaitingCopies};
@@ -16,7 +16,7 @@ use crate::core::status::Connection;
 /// The list of relays.
 impl Device {
     /// Reports the current address of the configured relay, which is called *home*.
-    pub fn handle_home(&mut self, home: Option<&RelayAddress>) {
+    pub(crate) fn handle_home(&mut self, home: Option<&RelayAddress>) {
         self.relays.set_home(&mut self.cx, home);
         self.sessions.update_sources(&self.cx, &self.relays);
     }
@@ -41,18 +41,18 @@ impl Device {
     /// Saves the address at which a listed relay has proven its key. A
     /// [public-only](RelayAddress::public_only) address is saved only if the relay's host states it;
     /// otherwise the device returns to the shared address.
-    pub fn handle_relay_found(&mut self, address: RelayAddress) {
+    pub(crate) fn handle_relay_found(&mut self, address: RelayAddress) {
         self.relays.handle_found(&mut self.cx, address);
     }
 
     /// Reports whether vetting has refused a relay's shared address, which then needs approval.
-    pub fn handle_address_refused(&mut self, relay: NoisePublic, is_refused: bool) {
+    pub(crate) fn handle_address_refused(&mut self, relay: NoisePublic, is_refused: bool) {
         self.relays.set_refused(relay, is_refused);
     }
 
     /// Offers this device's relay to the group, or withdraws it. The offer is stored, but the
     /// relay's key and local address aren't, so call this again whenever the relay has started.
-    pub fn handle_hosting(&mut self, hosting: Option<Hosting>, now_ms: u64) {
+    pub(crate) fn handle_hosting(&mut self, hosting: Option<Hosting>, now_ms: u64) {
         self.relays.set_hosting(&mut self.cx, hosting, now_ms);
     }
 
@@ -61,7 +61,7 @@ impl Device {
     /// # Errors
     ///
     /// [`RelayListError::Hosted`], [`RelayListError::Full`] or `notMember`.
-    pub fn handle_add_server(
+    pub(crate) fn handle_add_server(
         &mut self,
         address: RelayAddress,
         token: Option<AccessToken>,
@@ -75,7 +75,7 @@ impl Device {
     /// # Errors
     ///
     /// [`RelayListError::Unknown`], or as [`Device::handle_add_server`].
-    pub fn handle_prefer_server(
+    pub(crate) fn handle_prefer_server(
         &mut self,
         relay: NoisePublic,
         now_ms: u64,
@@ -88,7 +88,7 @@ impl Device {
     /// # Errors
     ///
     /// [`RelayListError::LastRelay`], or as [`Device::handle_prefer_server`].
-    pub fn handle_retire_server(
+    pub(crate) fn handle_retire_server(
         &mut self,
         relay: NoisePublic,
         now_ms: u64,
@@ -102,7 +102,10 @@ impl Device {
     /// # Errors
     ///
     /// [`RelayListError::Unknown`].
-    pub fn handle_approve_relay(&mut self, address: RelayAddress) -> Result<(), RelayListError> {
+    pub(crate) fn handle_approve_relay(
+        &mut self,
+        address: RelayAddress,
+    ) -> Result<(), RelayListError> {
         self.relays.approve(&mut self.cx, address)
     }
 
@@ -118,31 +121,31 @@ impl Device {
 
     /// The key of the configured relay.
     #[must_use]
-    pub fn home(&self) -> Option<NoisePublic> {
+    pub(crate) fn home(&self) -> Option<NoisePublic> {
         self.relays.home()
     }
 
     /// The relays in order of preference, including home. Outside a group, there is only home.
     #[must_use]
-    pub fn relay_routes(&self) -> &[RelayRoute] {
+    pub(crate) fn relay_routes(&self) -> &[RelayRoute] {
         self.relays.routes()
     }
 
     /// The route with the key `relay`.
     #[must_use]
-    pub fn relay_route(&self, relay: NoisePublic) -> Option<&RelayRoute> {
+    pub(crate) fn relay_route(&self, relay: NoisePublic) -> Option<&RelayRoute> {
         self.relays.route(relay)
     }
 
     /// Returns the relays and the members that can't follow them, for display.
     #[must_use]
-    pub fn group_relays(&self) -> GroupRelays {
+    pub(crate) fn group_relays(&self) -> GroupRelays {
         self.overview().group_relays()
     }
 
     /// Returns what [`Device::handle_remove`] would do to the relays.
     #[must_use]
-    pub fn removal_impact(&self, member: &MemberId, servers: AddedServers) -> RemovalImpact {
+    pub(crate) fn removal_impact(&self, member: &MemberId, servers: AddedServers) -> RemovalImpact {
         self.overview().removal_impact(member, servers)
     }
 
@@ -159,19 +162,19 @@ impl Device {
 /// Access to private relays.
 impl Device {
     /// Saves an access token. It is only ever presented to the relay whose key is `relay`.
-    pub fn handle_access_token(&mut self, relay: NoisePublic, token: AccessToken) {
+    pub(crate) fn handle_access_token(&mut self, relay: NoisePublic, token: AccessToken) {
         self.relays.save_token(&mut self.cx, relay, token);
     }
 
     /// Reports a relay's answer to an [`AccessPlan`]. Success after a rejection clears backoffs.
-    pub fn handle_registration(&mut self, relay: NoisePublic, rejection: Option<Rejection>) {
+    pub(crate) fn handle_registration(&mut self, relay: NoisePublic, rejection: Option<Rejection>) {
         self.registrations
             .handle_answer(relay, rejection, &mut self.cx.outbox);
     }
 
     /// Returns the keys and tokens to register with the relay whose key is `relay`.
     #[must_use]
-    pub fn access_plan(&self, relay: NoisePublic) -> AccessPlan {
+    pub(crate) fn access_plan(&self, relay: NoisePublic) -> AccessPlan {
         let admitter = self.joining.awaited_admitter(&self.cx).map(|of| of.noise);
         self.relays
             .access_plan(&self.cx, relay, admitter, self.invitations.is_open())
@@ -180,7 +183,7 @@ impl Device {
     /// Returns the obstacles to sending: a rejected registration, blocked copies or an unread
     /// inbox.
     #[must_use]
-    pub fn relay_state(&self) -> RelayState {
+    pub(crate) fn relay_state(&self) -> RelayState {
         let name = |member| Some(self.cx.members.pin(&member)?.member.name.clone());
         let obstructed = self.cx.outbox.obstructed();
         let waiting = obstructed.map(|(to, has_manifest, rejection)| WaitingCopies {

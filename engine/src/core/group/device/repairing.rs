@@ -1,10 +1,10 @@
 //! Compares the members' summaries with this device's state, and [repairs](crate::core::group::repair) it.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::envelope::OpenedEnvelope;
-use sealpost_protocol::internal::repair::{RepairFields, Request, Summary, digest};
-use sealpost_protocol::internal::signed_record::{Record, SignedRecord};
 use sealpost_protocol::key::{DeviceKeys, NoisePublic};
+use sealpost_protocol::repair::{RepairFields, Request, Summary, digest};
+use sealpost_protocol::signed_record::{Record, SignedRecord};
 
 use super::Device;
 use super::confirming::Outgoing;

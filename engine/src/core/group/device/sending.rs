@@ -3,9 +3,9 @@
 //!
 //! The rules are in `docs/wire/delivery.md`.
 
+use sealpost_protocol::addressing::{Addressee, Addressing};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
-use sealpost_protocol::internal::addressing::{Addressee, Addressing};
 use sealpost_protocol::key::{DeviceKeys, MemberId};
 use sealpost_protocol::message_id::MessageId;
 
@@ -26,7 +26,11 @@ impl Device {
     ///
     /// `payloadTooLarge`, `notMember`, or `storage` when the sequence numbers are used up.
     /// `memberNotFound` if an addressee can't get it.
-    pub fn handle_send(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
+    pub(crate) fn handle_send(
+        &mut self,
+        body: Vec<u8>,
+        now_ms: u64,
+    ) -> Result<MessageId, EngineError> {
         self.check_size(&body)?;
         self.cx.lifecycle.require_member()?;
         self.handle_write(body, now_ms)
@@ -40,7 +44,11 @@ impl Device {
     ///
     /// `payloadTooLarge`; `notMember` unless [`Device::is_group_of_one`]; `storage` when the
     /// sequence numbers are used up.
-    pub fn handle_keep(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
+    pub(crate) fn handle_keep(
+        &mut self,
+        body: Vec<u8>,
+        now_ms: u64,
+    ) -> Result<MessageId, EngineError> {
         self.check_size(&body)?;
         match self.is_group_of_one() {
             true => self.handle_write(body, now_ms),
@@ -54,7 +62,11 @@ impl Device {
     /// # Errors
     ///
     /// As [`Device::handle_send`].
-    pub fn handle_write(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
+    pub(crate) fn handle_write(
+        &mut self,
+        body: Vec<u8>,
+        now_ms: u64,
+    ) -> Result<MessageId, EngineError> {
         self.check_size(&body)?;
         self.cx.lifecycle.require_member_or_alone()?;
         let decoded = Body::decode(&body);
@@ -109,7 +121,7 @@ impl Device {
     ///
     /// `notMember`; `memberNotFound` if the message failed for none of the current members;
     /// `storage` when the sequence numbers are used up.
-    pub fn handle_retry(
+    pub(crate) fn handle_retry(
         &mut self,
         message: MessageHandle,
         now_ms: u64,
@@ -132,7 +144,7 @@ impl Device {
     /// Deletes a message from the local history. Its queued copies are withdrawn only if none has
     /// been pushed yet, so that the message reaches either all of its recipients or none. Kept
     /// copies are erased.
-    pub fn handle_delete_message(&mut self, message: MessageHandle) {
+    pub(crate) fn handle_delete_message(&mut self, message: MessageHandle) {
         let (cx, position) = (&mut self.cx, message.position);
         cx.save(Change::MessageDeleted { position });
         if !message.has_left {
@@ -153,7 +165,7 @@ impl Device {
     /// Returns whether a copy of `message` for `member` is being pushed. The store still records it
     /// as `Waiting`, so callers use this to show [`crate::core::group::message::DeliveryState::Sending`].
     #[must_use]
-    pub fn is_sending(&self, message: &MessageId, member: &MemberId) -> bool {
+    pub(crate) fn is_sending(&self, message: &MessageId, member: &MemberId) -> bool {
         let member = member
             .signing_key()
             .and_then(|key| self.cx.members.get(&key));
@@ -163,7 +175,7 @@ impl Device {
     /// Counts the copies that haven't reached a relay where their recipient can be expected.
     /// Those that wait for a member's update, or for the proof of its removal, are left out.
     #[must_use]
-    pub fn waiting_copies(&self) -> u64 {
+    pub(crate) fn waiting_copies(&self) -> u64 {
         let counts = |to: &DeviceKeys| !self.comparisons.is_reported_removed(&to.signing);
         self.cx.outbox.waiting_copies(counts) as u64
     }

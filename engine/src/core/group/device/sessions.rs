@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 
@@ -15,7 +15,7 @@ use crate::core::status::{ConnectFailure, Connection, Phase};
 /// Receive Sessions.
 impl Device {
     /// Sets when the device reads its inbox.
-    pub fn handle_receiving(&mut self, receiving: Receiving) {
+    pub(crate) fn handle_receiving(&mut self, receiving: Receiving) {
         // A session opened only for sending skipped the check for a copied profile, so run it now.
         if self.receives_for_sending() && self.sessions.is_online(&self.cx) {
             self.handle_look_for_copy();
@@ -29,32 +29,32 @@ impl Device {
     }
 
     /// Clears every backoff, because the user has asked to reconnect now.
-    pub fn handle_reconnect(&mut self) {
+    pub(crate) fn handle_reconnect(&mut self) {
         self.sessions.handle_reconnect();
         self.cx.outbox.clear_backoff();
     }
 
     /// Reports the state of the connection to `relay` while no session is up.
-    pub fn handle_connection(&mut self, relay: NoisePublic, connection: Connection) {
+    pub(crate) fn handle_connection(&mut self, relay: NoisePublic, connection: Connection) {
         self.sessions
             .handle_no_session(&mut self.cx, &self.relays, relay, connection);
     }
 
     /// Reports a new Receive Session with `relay`, and so clears that relay's backoffs. The session
     /// replaces the relay's earlier one, and its id must be unique across all relays.
-    pub fn handle_session_started(&mut self, relay: NoisePublic, session: SessionId) {
+    pub(crate) fn handle_session_started(&mut self, relay: NoisePublic, session: SessionId) {
         self.sessions
             .handle_started(&mut self.cx, &self.relays, relay, session);
         self.forget_ended_sessions();
     }
 
     /// Reports that the relay has delivered every blob that it held when `session` started.
-    pub fn handle_inbox_drained(&mut self, session: SessionId) {
+    pub(crate) fn handle_inbox_drained(&mut self, session: SessionId) {
         self.sessions.handle_drained(&self.cx, session);
     }
 
     /// Reports the end of a Receive Session. `connection` is the resulting state for its relay.
-    pub fn handle_session_ended(&mut self, session: SessionId, connection: Connection) {
+    pub(crate) fn handle_session_ended(&mut self, session: SessionId, connection: Connection) {
         self.sessions
             .handle_ended(&mut self.cx, &self.relays, session, connection);
         self.forget_ended_sessions();
@@ -62,7 +62,7 @@ impl Device {
 
     /// Reports that the program is about to exit. From now on, unconfirmed copies and their queries
     /// go to all reachable relays at once. The shell then drains until its pushes are answered.
-    pub fn handle_closing(&mut self, now_ms: u64) {
+    pub(crate) fn handle_closing(&mut self, now_ms: u64) {
         self.sessions.handle_closing();
         self.relays.route_copies(&mut self.cx, true, now_ms);
     }
@@ -93,7 +93,7 @@ impl Device {
 /// Pushes.
 impl Device {
     /// Reports the result of one push of an [`Effect::Push`](crate::core::group::step::Effect::Push).
-    pub fn handle_push_outcome(
+    pub(crate) fn handle_push_outcome(
         &mut self,
         push: PushId,
         outcome: PushOutcome,
@@ -119,7 +119,7 @@ impl Device {
 
     /// Reports that a refused push was retried in an extension session and rejected again. Call
     /// this instead of [`Device::handle_push_outcome`].
-    pub fn handle_push_rejection(
+    pub(crate) fn handle_push_rejection(
         &mut self,
         push: PushId,
         rejection: Rejection,
@@ -134,24 +134,24 @@ impl Device {
     }
 
     /// Reports that a push wasn't answered because an earlier one of its batch wasn't stored.
-    pub fn handle_push_skipped(&mut self, push: PushId) {
+    pub(crate) fn handle_push_skipped(&mut self, push: PushId) {
         self.cx.outbox.handle_skipped(push);
     }
 
     /// Reports whether a relay takes ordered batches. Until then, it gets one copy at a time.
-    pub fn handle_batch_support(&mut self, relay: NoisePublic, is_supported: bool) {
+    pub(crate) fn handle_batch_support(&mut self, relay: NoisePublic, is_supported: bool) {
         self.cx.outbox.set_batching(relay, is_supported);
     }
 
     /// How many pushes outside the outbox, such as receipts, the relay hasn't answered.
     #[must_use]
-    pub const fn untracked_pushes(&self) -> usize {
+    pub(crate) const fn untracked_pushes(&self) -> usize {
         self.cx.outbox.untracked_pushes()
     }
 
     /// Whether so many copies are queued for `relay` that the shell should ask it about batches.
     #[must_use]
-    pub fn has_backlog(&self, relay: NoisePublic) -> bool {
+    pub(crate) fn has_backlog(&self, relay: NoisePublic) -> bool {
         self.cx.outbox.has_backlog(relay)
     }
 }
@@ -160,13 +160,13 @@ impl Device {
 impl Device {
     /// Sets the [`RunMarker`]s of this run and of earlier runs on this store. Call it before
     /// sending.
-    pub fn handle_runs(&mut self, current: RunMarker, known: BTreeSet<RunMarker>) {
+    pub(crate) fn handle_runs(&mut self, current: RunMarker, known: BTreeSet<RunMarker>) {
         self.runs = OwnRuns::new(current, known, self.cx.identity.last_sequence());
     }
 
     /// Schedules a push of the [`RunMarker`] to this device's own inbox, to detect a copied
     /// profile.
-    pub const fn handle_look_for_copy(&mut self) {
+    pub(crate) const fn handle_look_for_copy(&mut self) {
         self.runs.schedule_send();
     }
 
@@ -177,7 +177,7 @@ impl Device {
 
     /// Returns how many times this run's marker has made the round trip through the relay.
     #[must_use]
-    pub const fn own_returns(&self) -> u64 {
+    pub(crate) const fn own_returns(&self) -> u64 {
         self.runs.returns()
     }
 }
@@ -187,51 +187,51 @@ impl Device {
     /// Returns the state of the connection to the relay. Of several relays, one connected is
     /// enough, but this device's own counts only if it is home or a member answers there.
     #[must_use]
-    pub const fn connection(&self) -> Connection {
+    pub(crate) const fn connection(&self) -> Connection {
         self.sessions.connection()
     }
 
     /// Returns the state of the connection to one relay.
     #[must_use]
-    pub fn relay_connection(&self, relay: NoisePublic) -> Connection {
+    pub(crate) fn relay_connection(&self, relay: NoisePublic) -> Connection {
         self.sessions.connection_to(relay)
     }
 
     /// Returns the relay of a session that is up.
     #[must_use]
-    pub fn relay_of(&self, session: SessionId) -> Option<NoisePublic> {
+    pub(crate) fn relay_of(&self, session: SessionId) -> Option<NoisePublic> {
         self.cx.inbox.relay_of(session)
     }
 
     /// Returns whether the shell should keep a Receive Session open. That requires a message
     /// handler, except while the group is ending.
     #[must_use]
-    pub const fn wants_receive_session(&self) -> bool {
+    pub(crate) const fn wants_receive_session(&self) -> bool {
         self.sessions.wants_session(&self.cx)
     }
 
     /// Returns whether the shell should keep a Receive Session open with `relay`.
     #[must_use]
-    pub fn listens_on(&self, relay: NoisePublic) -> bool {
+    pub(crate) fn listens_on(&self, relay: NoisePublic) -> bool {
         self.sessions.listens_on(&self.cx, &self.relays, relay)
     }
 
     /// The number of unprocessed blobs. The shell stops reading at
     /// [`INBOX_WAITING_MAX`](crate::core::timing::INBOX_WAITING_MAX).
     #[must_use]
-    pub fn inbox_waiting(&self) -> usize {
+    pub(crate) fn inbox_waiting(&self) -> usize {
         self.cx.inbox.waiting()
     }
 
     /// Whether a member was heard on `relay` within about an hour, and hasn't fallen silent since.
     #[must_use]
-    pub fn is_answering_on(&self, relay: NoisePublic) -> bool {
+    pub(crate) fn is_answering_on(&self, relay: NoisePublic) -> bool {
         self.cx.outbox.is_heard_on(relay)
     }
 
     /// Returns the relay on which a member was last heard since this machine started.
     #[must_use]
-    pub fn last_heard_on(&self, member: &SigningPublic) -> Option<NoisePublic> {
+    pub(crate) fn last_heard_on(&self, member: &SigningPublic) -> Option<NoisePublic> {
         let member = self.cx.members.get(member)?;
         self.cx.outbox.heard_on(&member.keys.noise)
     }
@@ -239,13 +239,13 @@ impl Device {
     /// Whether some member answers on no active relay, so that even a home that was retired long
     /// ago should be listened on.
     #[must_use]
-    pub fn wants_fallback(&self) -> bool {
+    pub(crate) fn wants_fallback(&self) -> bool {
         self.relays.wants_fallback(&self.cx)
     }
 
     /// Whether `relay` is owed a copy, may bring an answer, or is where a member is reached.
     #[must_use]
-    pub fn needs_relay(&self, relay: NoisePublic) -> bool {
+    pub(crate) fn needs_relay(&self, relay: NoisePublic) -> bool {
         self.cx.outbox.needs(relay)
     }
 

@@ -5,8 +5,8 @@
 //! admitter may not have received it yet.
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
-use sealpost_protocol::internal::repair::{Setting, digest};
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
+use sealpost_protocol::repair::{Setting, digest};
 
 use super::GroupName;
 use crate::core::error::EngineError;

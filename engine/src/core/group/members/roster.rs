@@ -25,7 +25,7 @@ pub(in crate::core) type Listed = BTreeMap<SigningPublic, Member>;
 /// The key and name that this device trusts for a member, even if a later manifest differs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Pin {
+pub(crate) struct Pin {
     /// The key and name in use.
     pub member: Member,
     /// The last entry seen in the manifests, so that each conflict is recorded once.

@@ -10,7 +10,7 @@ use super::bound::{BUFFERED_BY_ADMITTER_MAX, BUFFERED_MANIFESTS_MAX, BUFFERED_PE
 /// The manifest must be signed and sent by the device that issued the pairing token, and list both
 /// of this device's keys. Any group id and version are accepted.
 #[must_use]
-pub fn is_anchor(
+pub(crate) fn is_anchor(
     manifest: &SignedManifest,
     author: &SigningPublic,
     me: &DeviceKeys,
@@ -28,7 +28,7 @@ pub fn is_anchor(
 /// The admitter, the only device known so far, has a separate quota. Every other author has a small
 /// one, so that a flood from a removed device can't crowd out the members' manifests.
 #[must_use]
-pub fn has_room_before_anchor<'a>(
+pub(crate) fn has_room_before_anchor<'a>(
     kept: impl Iterator<Item = &'a SigningPublic>,
     author: &SigningPublic,
     admitter: &SigningPublic,

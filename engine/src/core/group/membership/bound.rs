@@ -19,7 +19,7 @@ pub(super) const PARKED_MAX: usize = 64;
 /// How many manifests from authors other than its admitter a device buffers before it is admitted.
 ///
 /// This leaves room for 64 from members, and 32 more for authors that flood.
-pub const BUFFERED_MANIFESTS_MAX: usize = 96;
+pub(crate) const BUFFERED_MANIFESTS_MAX: usize = 96;
 
 /// How many buffered manifests may come from one author: enough for two merges and their ancestors.
 /// With a limit of eight, a joiner missed its own removal in one of 1,654 stress simulations.

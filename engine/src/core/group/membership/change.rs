@@ -9,7 +9,7 @@ use sealpost_protocol::name::DeviceName;
 
 /// One durable change; all changes of a step are committed in one transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum MembershipChange {
+pub(crate) enum MembershipChange {
     /// Sets the root, the first manifest that this device holds. This happens once per group.
     RootSet {
         /// Its hash; the manifest itself is stored by [`Self::ManifestStored`].
@@ -93,7 +93,7 @@ pub enum MembershipChange {
 ///
 /// Effects must run in order, and manifests for one recipient must be sent in that order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum MembershipEffect {
+pub(crate) enum MembershipEffect {
     /// Queue this manifest for that device.
     Send {
         /// The recipient.
@@ -145,7 +145,7 @@ pub struct Attribution {
 
 /// Why an admitted device was dropped from the group again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AdmissionDropReason {
+pub(crate) enum AdmissionDropReason {
     /// Concurrent admissions exceeded the limit of 32 members.
     GroupFull,
 }

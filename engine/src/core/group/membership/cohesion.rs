@@ -44,7 +44,7 @@ impl Cohesion {
 impl Membership {
     /// Checks for signs of being cut off. `heard` holds the devices from which a message arrived.
     #[must_use]
-    pub fn cohesion(&self, heard: &BTreeSet<SigningPublic>) -> Cohesion {
+    pub(crate) fn cohesion(&self, heard: &BTreeSet<SigningPublic>) -> Cohesion {
         if self.is_admission_void() {
             Cohesion::AdmissionVoid
         } else if !self.is_listed() {
@@ -61,7 +61,7 @@ impl Membership {
     /// If this device never received that removal, it infers it from a manifest that removes both
     /// itself and its admitter. Only a merge does that, as a user removes one device at a time.
     #[must_use]
-    pub fn is_admission_void(&self) -> bool {
+    pub(crate) fn is_admission_void(&self) -> bool {
         self.standing.is_admission_void || self.is_closed_with_admitter()
     }
 

@@ -61,7 +61,7 @@ impl Membership {
 
     /// Whether this device was removed because concurrent admissions exceeded the member limit.
     #[must_use]
-    pub fn is_admission_dropped(&self) -> bool {
+    pub(crate) fn is_admission_dropped(&self) -> bool {
         self.was_trimmed(&self.me.signing)
     }
 

@@ -17,7 +17,7 @@ use crate::core::error::EngineError;
 
 /// Why a manifest can't be issued. The membership is unchanged after such an error.
 #[derive(Debug, thiserror::Error)]
-pub enum IssueError {
+pub(crate) enum IssueError {
     /// This device is not a member in its own view.
     #[error("this device is not listed in the group at the moment")]
     NotListed,
@@ -72,7 +72,7 @@ impl IssueError {
 
 /// What the caller must do to finish leaving the group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Leave {
+pub(crate) enum Leave {
     /// A manifest announces the leave: push the queued manifests, then wipe the group.
     Issued,
     /// There is no other member to notify: wipe the group immediately.
@@ -88,7 +88,7 @@ impl Membership {
     /// # Errors
     ///
     /// See [`IssueError`].
-    pub fn issue_admission(
+    pub(crate) fn issue_admission(
         &mut self,
         keys: &DeviceKeys,
         name: &DeviceName,
@@ -119,7 +119,7 @@ impl Membership {
     /// # Errors
     ///
     /// See [`IssueError`].
-    pub fn issue_removal(
+    pub(crate) fn issue_removal(
         &mut self,
         key: &SigningPublic,
         secret: &SigningSecret,
@@ -144,7 +144,7 @@ impl Membership {
     /// # Errors
     ///
     /// See [`IssueError`].
-    pub fn issue_leave(
+    pub(crate) fn issue_leave(
         &mut self,
         secret: &SigningSecret,
         now_ms: u64,

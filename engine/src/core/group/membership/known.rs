@@ -16,7 +16,7 @@ use super::change::MembershipChange;
 
 /// Everything durable about the membership of one group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct MembershipSnapshot {
+pub(crate) struct MembershipSnapshot {
     /// The first manifest held: the genesis, or the anchor of a device that joined.
     pub root: Option<ManifestHash>,
     /// The known manifests, accepted or parked.
@@ -39,7 +39,7 @@ pub struct MembershipSnapshot {
 
 /// One known manifest.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct KnownManifest {
+pub(crate) struct KnownManifest {
     /// The manifest.
     pub manifest: SignedManifest,
     /// True for history received from the admitter: accepted whatever its parent.
@@ -48,7 +48,7 @@ pub struct KnownManifest {
 
 /// The tombstone of a removed key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Tomb {
+pub(crate) struct Tomb {
     /// When this device first saw the key removed, Unix ms.
     pub since_ms: u64,
     /// The manifests that removed it. Invariant: never empty.
@@ -67,7 +67,7 @@ pub(super) enum Descent {
 
 impl MembershipSnapshot {
     /// Applies one change. The state machine modifies the snapshot only through this method.
-    pub fn apply(&mut self, change: &MembershipChange) {
+    pub(crate) fn apply(&mut self, change: &MembershipChange) {
         match change {
             MembershipChange::RootSet { hash } => self.root = Some(*hash),
             MembershipChange::ManifestStored { manifest, trusted } => {
@@ -122,12 +122,12 @@ impl MembershipSnapshot {
     }
 
     /// The known manifest with this hash.
-    pub fn manifest(&self, hash: &ManifestHash) -> Option<&SignedManifest> {
+    pub(crate) fn manifest(&self, hash: &ManifestHash) -> Option<&SignedManifest> {
         self.manifests.get(hash).map(|known| &known.manifest)
     }
 
     /// The first manifest held.
-    pub fn root(&self) -> Option<&SignedManifest> {
+    pub(crate) fn root(&self) -> Option<&SignedManifest> {
         self.manifest(&self.root?)
     }
 

@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use rand_core::{Rng};
+use rand_core::Rng;
 use sealpost_protocol::key::{SigningPublic, SigningSecret};
 use sealpost_protocol::limit::GROUP_MEMBERS_MAX;
 use sealpost_protocol::manifest::{ManifestHash, SignedManifest};
@@ -80,7 +80,7 @@ impl Membership {
     ///
     /// Call this at [`Self::next_timer`] and whenever `online_and_drained` changes. That flag means
     /// that a receive session is up and no blob awaits processing. Extra calls are harmless.
-    pub fn handle_timer(
+    pub(crate) fn handle_timer(
         &mut self,
         now_ms: u64,
         online_and_drained: bool,
@@ -106,7 +106,7 @@ impl Membership {
 
     /// When to call [`Self::handle_timer`] next, Unix ms; it may lie in the past.
     #[must_use]
-    pub fn next_timer(&self) -> Option<u64> {
+    pub(crate) fn next_timer(&self) -> Option<u64> {
         if !self.timer.online {
             return None;
         }
@@ -119,7 +119,7 @@ impl Membership {
 
     /// Whether a merge, or a query to an unconfirmed key, is pending.
     #[must_use]
-    pub fn is_unsatisfied(&self) -> bool {
+    pub(crate) fn is_unsatisfied(&self) -> bool {
         self.needed_merge(self.timer.now_ms).is_some()
     }
 

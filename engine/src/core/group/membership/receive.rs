@@ -17,7 +17,7 @@ use super::{KnownManifest, Membership, MembershipChange};
 
 /// Why a manifest was rejected with a delivery issue. Other unusable ones are dropped silently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ManifestRefused {
+pub(crate) enum ManifestRefused {
     /// It belongs to another group.
     #[error("the manifest belongs to another group")]
     OtherGroup,
@@ -37,7 +37,7 @@ impl Membership {
     /// # Errors
     ///
     /// If the manifest should be reported as an `unauthorized` issue. The state is then unchanged.
-    pub fn handle_manifest(
+    pub(crate) fn handle_manifest(
         &mut self,
         author: &SigningPublic,
         manifest: SignedManifest,

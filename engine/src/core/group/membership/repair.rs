@@ -7,9 +7,9 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_protocol::internal::repair::{Repair, Request, short_id};
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::manifest::SignedManifest;
+use sealpost_protocol::repair::{Repair, Request, short_id};
 
 use super::bound::{KNOWN_KEPT, KNOWN_MAX, PROVEN_KEYS_MAX, UNSENT_ANCESTORS_MAX};
 use super::view::{self, Standing};

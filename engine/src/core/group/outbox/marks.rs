@@ -10,7 +10,7 @@ use crate::core::group::contact::Contact;
 /// The marks of one recipient's copies. They are stored as one protobuf value.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-pub struct Marks {
+pub(crate) struct Marks {
     /// The recipient's signing key.
     #[prost(bytes = "vec", tag = "1")]
     pub(in crate::core) member: Vec<u8>,

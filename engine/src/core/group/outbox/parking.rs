@@ -41,7 +41,10 @@ impl Outbox {
 
 impl Queue {
     fn park(&mut self, must_wait: impl Fn(u64) -> bool) {
-        let unsent = self.copies.sync.range(self.marked().sync.saturating_add(1)..);
+        let unsent = self
+            .copies
+            .sync
+            .range(self.marked().sync.saturating_add(1)..);
         let unsent = unsent.copied().filter(|of| !self.is_pushing(*of));
         for sequence in Vec::from_iter(unsent.filter(|of| must_wait(*of))) {
             self.copies.sync.remove(&sequence);

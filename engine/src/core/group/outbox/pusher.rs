@@ -1,6 +1,6 @@
 //! Seals the outbox's copies into envelopes, and pushes them to the relays in batches.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::limit::{BATCH_BYTES_MAX, BATCH_COPIES_MAX};
 

@@ -3,7 +3,7 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic};
 use sealpost_protocol::message_id::MessageId;

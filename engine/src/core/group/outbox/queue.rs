@@ -96,7 +96,9 @@ impl Queue {
     }
 
     pub(super) fn is_idle(&self) -> bool {
-        self.copies.is_empty() && self.copies.parked.is_empty() && self.lanes.values().all(|lane| lane.pushing.is_empty())
+        self.copies.is_empty()
+            && self.copies.parked.is_empty()
+            && self.lanes.values().all(|lane| lane.pushing.is_empty())
     }
 
     pub(super) fn is_pushing(&self, sequence: u64) -> bool {
@@ -135,7 +137,9 @@ impl Copies {
     }
 
     pub(super) fn remove(&mut self, sequence: u64) -> bool {
-        self.control.remove(&sequence) || self.sync.remove(&sequence) || self.parked.remove(&sequence)
+        self.control.remove(&sequence)
+            || self.sync.remove(&sequence)
+            || self.parked.remove(&sequence)
     }
 
     /// Returns the copies behind `after` and up to `through`, control messages first.

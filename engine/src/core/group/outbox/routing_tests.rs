@@ -1,7 +1,7 @@
 //! Tests of the outbox's lanes that need exact control over relays and outcomes.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::frame::Refusal;
 
 use super::*;
@@ -34,7 +34,7 @@ fn route_in(outbox: &mut Outbox, role: RelayRole, stage: Stage) -> Step {
             MEMBER.noise,
             Recipient {
                 keys: MEMBER,
-                support: Support::Announced,
+                is_current: true,
             },
         )]
         .into(),
@@ -148,9 +148,9 @@ fn host_of_the_only_relay_can_leave_without_hearing_anybody() {
 }
 
 #[test]
-fn old_member_gets_its_copies_on_every_relay_until_it_is_heard_on_one() {
+fn newcomer_gets_its_copies_on_every_relay_even_once_it_is_heard_on_one() {
     let home = NoisePublic::from_bytes([9; 32]);
-    let route_to_old = |outbox: &mut Outbox| {
+    let route_to_newcomer = |outbox: &mut Outbox| {
         let relay = |key| Relay {
             key,
             role: Active,
@@ -161,7 +161,7 @@ fn old_member_gets_its_copies_on_every_relay_until_it_is_heard_on_one() {
         };
         let member = Recipient {
             keys: MEMBER,
-            support: Support::Missing,
+            is_current: false,
         };
         let topology = Topology {
             relays: vec![relay(RELAY), relay(home)],
@@ -174,15 +174,14 @@ fn old_member_gets_its_copies_on_every_relay_until_it_is_heard_on_one() {
     };
     let mut outbox = with_marked(0);
     add(&mut outbox, 1, SYNC);
-    route_to_old(&mut outbox);
+    route_to_newcomer(&mut outbox);
     assert_eq!(push_all(&mut outbox), [1, 1]);
-    route_to_old(&mut outbox);
-    assert!(outbox.is_empty());
+    route_to_newcomer(&mut outbox);
+    assert!(outbox.is_unconfirmed(&MEMBER.noise, 1));
     assert!(!outbox.is_everybody_heard_on(&[home]));
 
     outbox.note_heard(MEMBER, RELAY, 0);
     add(&mut outbox, 2, SYNC);
-    route_to_old(&mut outbox);
-    assert_eq!(push_all(&mut outbox), [2]);
-    assert!(outbox.is_sole_relay(RELAY) && !outbox.is_sole_relay(home));
+    route_to_newcomer(&mut outbox);
+    assert_eq!(push_all(&mut outbox), [2, 2]);
 }

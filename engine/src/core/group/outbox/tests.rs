@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_testkit::tier::by_tier;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::control_message::{ControlMessage, MemberAnnouncement};
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::wrapper::{Encapsulation, Prekey, PrekeyId, PrekeyStatus};

@@ -1,5 +1,5 @@
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 
 use super::*;
 
@@ -43,10 +43,7 @@ fn pair() -> (Side, Side) {
     let (mut reader, mut writer) = (Side::new(1), Side::new(2));
     assert_eq!(writer.hear(&reader), Reaction::Confirm);
     assert_eq!(reader.hear(&writer), Reaction::Confirm);
-    assert_eq!(
-        writer.exchange.protection(Some(true), NOW_MS),
-        Protection::Waiting
-    );
+    assert_eq!(writer.exchange.protection(NOW_MS), Protection::Waiting);
     assert_eq!(writer.hear(&reader), Reaction::Nothing);
     (reader, writer)
 }
@@ -70,10 +67,7 @@ fn secret_is_erased_by_an_announcement_and_not_by_a_query_or_the_clock() {
     assert_eq!(writer.hear(&reader), Reaction::Rewrap);
     assert_eq!(reader.answer(&writer, true), Reaction::Repeat);
     assert!(!reader.rotate(u64::MAX) && reader.exchange.previous.is_some());
-    let shown = |side: &Side| {
-        side.exchange
-            .protection(Some(true), UNCONFIRMED_SHOWN_AFTER_MS + 1)
-    };
+    let shown = |side: &Side| side.exchange.protection(UNCONFIRMED_SHOWN_AFTER_MS + 1);
     assert_eq!(shown(&reader), Protection::Unconfirmed { since_ms: 0 });
     assert_eq!(reader.hear(&writer), Reaction::Nothing);
     assert_eq!(

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::body::Body;
 use sealpost_protocol::conversation::{Receipt, ReceiptMessage, ReceiptRequest, Serial, checksum};
-use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 
 use super::Peer;

@@ -12,7 +12,7 @@ use crate::core::group::sessions::catch_up::InboxState;
 
 /// The keys and tokens that a group registers with one relay. It is resent whenever it changes.
 #[derive(Clone, PartialEq, Eq)]
-pub struct AccessPlan {
+pub(crate) struct AccessPlan {
     pub(in crate::core) relay: NoisePublic,
     pub(in crate::core) me: NoisePublic,
     /// The other members or, during a join, the admitter.
@@ -31,19 +31,19 @@ redacted_debug!(AccessPlan(..));
 impl AccessPlan {
     /// Whether there is nothing to register, because the device has no access token and no peers.
     #[must_use]
-    pub const fn is_empty(&self) -> bool {
+    pub(crate) const fn is_empty(&self) -> bool {
         self.peers.is_empty() && self.own.is_none()
     }
 
     /// Whether the device waits for its admitter, who will register its key.
     #[must_use]
-    pub const fn is_joining(&self) -> bool {
+    pub(crate) const fn is_joining(&self) -> bool {
         self.is_joining
     }
 
     /// The requests that would register the group, each with the member token that is valid once
     /// it succeeds. They are tried in order until one does.
-    pub fn registrations(&self) -> impl Iterator<Item = (Request, &MemberToken)> {
+    pub(crate) fn registrations(&self) -> impl Iterator<Item = (Request, &MemberToken)> {
         let peers = self.members.iter().copied().take(EXTENSION_KEYS_MAX - 1);
         let own = self.own.as_ref().map(|(token, member_token)| {
             let request = Request::SetGroup {
@@ -66,7 +66,7 @@ impl AccessPlan {
 
     /// The hashes of the tokens for which the relay is to reserve space in this device's inbox.
     #[must_use]
-    pub fn delivery_tokens(&self, device: &NoiseSecret) -> Vec<TokenHash> {
+    pub(crate) fn delivery_tokens(&self, device: &NoiseSecret) -> Vec<TokenHash> {
         let peers = self.peers.iter().take(EXTENSION_KEYS_MAX);
         let tokens = peers.filter_map(|peer| DeliveryToken::from_sender(device, peer, &self.relay));
         tokens.map(|token| token.hash()).collect()

@@ -15,8 +15,9 @@ pub(crate) use self::approvals::Approvals;
 pub(in crate::core) use self::selection::Selected;
 pub use self::view::{
     AddedServers, GroupRelay, GroupRelays, Hosting, ListedState, RelayKind, RelayListError,
-    RelayRole, RelayRoute, RemovalImpact,
+    RemovalImpact,
 };
+pub(crate) use self::view::{RelayRole, RelayRoute};
 
 mod approvals;
 mod merge;
@@ -31,7 +32,7 @@ pub(in crate::core) const RELAYS_PER_MEMBER_MAX: usize = 64;
 
 /// The stored state behind a group's relays.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub struct RelayList {
+pub(crate) struct RelayList {
     pub(crate) relays: BTreeMap<NoisePublic, Listing>,
     pub(crate) members: BTreeMap<SigningPublic, MemberRecord>,
 }

@@ -2,7 +2,7 @@
 //!
 //! The rules are in `docs/wire/several-relays.md`.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 
 use super::Relays;

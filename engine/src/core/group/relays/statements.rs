@@ -2,10 +2,10 @@
 
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::envelope::OpenedEnvelope;
-use sealpost_protocol::internal::signed_record::Record;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::limit::RELAY_STATEMENT_ENTRIES_MAX;
 use sealpost_protocol::relay_statement::{RelayStatement, ServerChoice, ServerState};
+use sealpost_protocol::signed_record::Record;
 use sha2::{Digest as _, Sha256};
 
 use super::Relays;

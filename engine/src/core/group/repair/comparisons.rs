@@ -4,9 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_protocol::internal::repair::{RepairFields, Summary, digest, short_id};
-use sealpost_protocol::internal::signed_record::SignedRecord;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
+use sealpost_protocol::repair::{RepairFields, Summary, digest, short_id};
+use sealpost_protocol::signed_record::SignedRecord;
 
 use super::peer::{Activity, Peer};
 use super::shared_state::is_small;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
-use sealpost_protocol::internal::repair::digest;
 use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
+use sealpost_protocol::repair::digest;
 
 use crate::core::group::context::Context;
 

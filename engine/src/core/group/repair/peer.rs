@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_protocol::internal::repair::{Repair, Summary};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::GROUP_MEMBERS_MAX;
+use sealpost_protocol::repair::{Repair, Summary};
 
 use crate::core::timing::{RELAY_STATEMENT_RENEWAL_MS, doubled_ms};
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_protocol::internal::repair::RepairFields;
-use sealpost_protocol::internal::signed_record::{Record, SignedRecord};
 use sealpost_protocol::key::{NoisePublic, SigningPublic, SigningSecret};
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::relay_statement::{ServerChoice, ServerState};
+use sealpost_protocol::repair::RepairFields;
+use sealpost_protocol::signed_record::{Record, SignedRecord};
 
 use crate::core::group::relays::relay_list::RELAYS_PER_MEMBER_MAX;
 

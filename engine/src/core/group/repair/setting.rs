@@ -3,8 +3,8 @@
 //! Any member may change these, so the higher version normally wins. But a device that has missed a
 //! removal also takes them from the removed device, and must not spread those values afterwards.
 
-use sealpost_protocol::internal::repair::{Setting, short_id};
 use sealpost_protocol::key::SigningPublic;
+use sealpost_protocol::repair::{Setting, short_id};
 
 /// Where this device's value of a setting came from. The default stands for a value that this
 /// device chose, or that two members have shown it.

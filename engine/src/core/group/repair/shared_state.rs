@@ -1,11 +1,11 @@
 //! Describes the state that members share: as a summary, or as what a member lacks of it.
 
 use sealpost_protocol::control_message::{Capabilities, MemberAnnouncement};
-use sealpost_protocol::internal::repair::{RepairFields, Request, Summary, digest, short_id};
-use sealpost_protocol::internal::signed_record::{Record, SignedRecord};
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::limit::RELAY_STATEMENT_ENTRIES_MAX;
 use sealpost_protocol::relay_statement::RelayStatement;
+use sealpost_protocol::repair::{RepairFields, Request, Summary, digest, short_id};
+use sealpost_protocol::signed_record::{Record, SignedRecord};
 
 use super::DeviceInfos;
 use crate::core::group::context::Context;

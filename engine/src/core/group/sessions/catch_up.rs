@@ -26,7 +26,7 @@ pub enum InboxState {
 
 /// When a device that has a handler reads its inbox.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Receiving {
+pub(crate) enum Receiving {
     /// Receives all the time.
     #[default]
     Always,

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::NoisePublic;
 
@@ -21,7 +21,7 @@ const BODY_LABEL: &[u8] = b"\xff\xff\xff\xff\xffsealpost run v1";
 
 /// A random id for one run of a device, from start-up to exit.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct RunMarker([u8; 16]);
+pub(crate) struct RunMarker([u8; 16]);
 
 impl RunMarker {
     pub(in crate::core) fn to_body(self) -> Vec<u8> {
@@ -35,7 +35,7 @@ impl RunMarker {
     }
 }
 
-random_id!(RunMarker);
+random_id!(pub(crate) RunMarker);
 
 /// The state for distinguishing this device's run markers from those of a copied profile.
 #[derive(Default)]

@@ -16,18 +16,20 @@ use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic, S
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
-use super::conversation::{Confirmation, Conversation, HiddenMessage, Resendable, counted};
-use super::group_name::GroupName;
-use super::inbox::control_key;
-use super::issue::DeliveryIssue;
-use super::members::roster::{MemberChange, Pin};
-use super::membership::MembershipSnapshot;
-use super::message::{AppMessageId, DeliveryState, NewMessage};
-use super::outbox::marks::Marks;
-use super::prekeys::Prekeys;
-use super::relays::relay_list::RelayList;
-use super::repair::RepairState;
-use super::step::{
+use crate::core::group::conversation::{
+    Confirmation, Conversation, HiddenMessage, Resendable, counted,
+};
+use crate::core::group::group_name::GroupName;
+use crate::core::group::inbox::control_key;
+use crate::core::group::issue::DeliveryIssue;
+use crate::core::group::members::roster::{MemberChange, Pin};
+use crate::core::group::membership::MembershipSnapshot;
+use crate::core::group::message::{AppMessageId, DeliveryState, NewMessage};
+use crate::core::group::outbox::marks::Marks;
+use crate::core::group::prekeys::Prekeys;
+use crate::core::group::relays::relay_list::RelayList;
+use crate::core::group::repair::RepairState;
+use crate::core::group::step::{
     BufferedManifest, Change, HeldBlob, JoinRecord, Lookup, LookupError, OutboxEntry,
     OutboxMessage, Snapshot, StoredContent,
 };
@@ -35,77 +37,77 @@ use crate::core::status::Phase;
 
 /// The rows of one group.
 #[derive(Clone, Debug)]
-pub struct Rows {
+pub(crate) struct Rows {
     /// The device's secret keys.
-    pub secrets: DeviceSecrets,
+    pub(crate) secrets: DeviceSecrets,
     /// The name of the device.
-    pub name: DeviceName,
+    pub(crate) name: DeviceName,
     /// The group's name, if it has one.
-    pub group_name: Option<GroupName>,
+    pub(crate) group_name: Option<GroupName>,
     /// Whether the group's name was set on this device.
-    pub gave_name: bool,
+    pub(crate) gave_name: bool,
     /// The device's stage in the life cycle of a group.
-    pub phase: Phase,
+    pub(crate) phase: Phase,
     /// Whether this store has ever belonged to a group with other members.
-    pub was_member: bool,
+    pub(crate) was_member: bool,
     /// Whether the user has asked to leave, but the manifest for that can't be issued yet.
-    pub wants_leave: bool,
+    pub(crate) wants_leave: bool,
     /// The last time at which there was a session with the relay, in Unix ms.
-    pub seen_ms: Option<u64>,
+    pub(crate) seen_ms: Option<u64>,
     /// The last used sequence number.
-    pub sequence: u64,
+    pub(crate) sequence: u64,
     /// The unfinished join.
-    pub join: Option<JoinRecord>,
+    pub(crate) join: Option<JoinRecord>,
     /// The manifests received while waiting to be admitted.
-    pub buffered: Vec<BufferedManifest>,
+    pub(crate) buffered: Vec<BufferedManifest>,
     /// The messages of the outbox with their bodies, by sequence number.
-    pub bodies: BTreeMap<u64, (OutboxMessage, Vec<u8>)>,
+    pub(crate) bodies: BTreeMap<u64, (OutboxMessage, Vec<u8>)>,
     /// The copies in the outbox, by sequence number and recipient.
-    pub entries: BTreeMap<(u64, NoisePublic), DeviceKeys>,
+    pub(crate) entries: BTreeMap<(u64, NoisePublic), DeviceKeys>,
     /// The deduplication table: each handled message, with the time until which its row is kept.
-    pub handled: BTreeMap<MessageId, u64>,
+    pub(crate) handled: BTreeMap<MessageId, u64>,
     /// The message history by position.
-    pub rows: BTreeMap<u64, NewMessage>,
+    pub(crate) rows: BTreeMap<u64, NewMessage>,
     /// The last history position that was assigned.
-    pub last_position: u64,
+    pub(crate) last_position: u64,
     /// The messages that were deleted.
-    pub deleted: BTreeSet<(MemberId, AppMessageId)>,
+    pub(crate) deleted: BTreeSet<(MemberId, AppMessageId)>,
     /// The delivery states of sent messages, by position and recipient.
-    pub deliveries: BTreeMap<(u64, MemberId), DeliveryState>,
+    pub(crate) deliveries: BTreeMap<(u64, MemberId), DeliveryState>,
     /// Maps the new Message ID of each resent message to its position in the history.
-    pub resends: BTreeMap<MessageId, u64>,
+    pub(crate) resends: BTreeMap<MessageId, u64>,
     /// The delivery issues, oldest first.
-    pub issues: Vec<DeliveryIssue>,
+    pub(crate) issues: Vec<DeliveryIssue>,
     /// The held blobs by digest.
-    pub held: BTreeMap<[u8; 32], HeldBlob>,
+    pub(crate) held: BTreeMap<[u8; 32], HeldBlob>,
     /// The membership state, if the device is in a group.
-    pub membership: Option<MembershipSnapshot>,
+    pub(crate) membership: Option<MembershipSnapshot>,
     /// The members' pins.
-    pub pins: BTreeMap<SigningPublic, Pin>,
+    pub(crate) pins: BTreeMap<SigningPublic, Pin>,
     /// A private relay's key and the token for it.
-    pub access: Option<(NoisePublic, AccessToken)>,
+    pub(crate) access: Option<(NoisePublic, AccessToken)>,
     /// The conversation settings and the receipt state.
-    pub conversation: Conversation,
+    pub(crate) conversation: Conversation,
     /// Which relays hold each recipient's unconfirmed copies.
-    pub marks: BTreeMap<NoisePublic, Marks>,
+    pub(crate) marks: BTreeMap<NoisePublic, Marks>,
     /// What the members have said about the group's relays.
-    pub relays: RelayList,
+    pub(crate) relays: RelayList,
     /// The prekeys for each member.
-    pub prekeys: Prekeys,
+    pub(crate) prekeys: Prekeys,
     /// The state of comparing and repairing.
-    pub repair: Option<RepairState>,
+    pub(crate) repair: Option<RepairState>,
     /// The log of member changes, such as renames, oldest first.
-    pub member_changes: Vec<MemberChange>,
+    pub(crate) member_changes: Vec<MemberChange>,
     /// The checksum and content of each sent message and action, by receipt counter.
-    pub counted: BTreeMap<u64, (u32, Resendable)>,
+    pub(crate) counted: BTreeMap<u64, (u32, Resendable)>,
     /// The sent messages for which a delivery receipt has arrived, by position and member.
-    pub delivered: BTreeSet<(u64, MemberId)>,
+    pub(crate) delivered: BTreeSet<(u64, MemberId)>,
 }
 
 impl Rows {
     /// Creates the rows of a device that has never been in a group.
     #[must_use]
-    pub const fn new(secrets: DeviceSecrets, name: DeviceName) -> Self {
+    pub(crate) const fn new(secrets: DeviceSecrets, name: DeviceName) -> Self {
         Self {
             secrets,
             name,
@@ -144,7 +146,7 @@ impl Rows {
 
     /// Returns the snapshot from which a state machine can be restored.
     #[must_use]
-    pub fn snapshot(&self) -> Snapshot {
+    pub(crate) fn snapshot(&self) -> Snapshot {
         let messages = self.bodies.values();
         let entries = self.entries.iter();
         Snapshot {
@@ -181,7 +183,7 @@ impl Rows {
 
     /// Returns a message's position in the history, given its original id or that of a resend.
     #[must_use]
-    pub fn position(&self, id: &MessageId) -> Option<u64> {
+    pub(crate) fn position(&self, id: &MessageId) -> Option<u64> {
         let found = self.rows.iter().find(|(_, row)| row.id == *id);
         found
             .map(|(position, _)| *position)
@@ -190,19 +192,19 @@ impl Rows {
 
     /// Returns the delivery state of a sent message for one recipient.
     #[must_use]
-    pub fn delivery(&self, id: &MessageId, member: &MemberId) -> Option<DeliveryState> {
+    pub(crate) fn delivery(&self, id: &MessageId, member: &MemberId) -> Option<DeliveryState> {
         let key = (self.position(id)?, member.clone());
         self.deliveries.get(&key).copied()
     }
 
     /// Returns whether a message of any kind has been handled under this id, as a query would find.
     #[must_use]
-    pub fn has_arrived(&self, id: &MessageId) -> bool {
+    pub(crate) fn has_arrived(&self, id: &MessageId) -> bool {
         self.handled.contains_key(id) || self.handled.contains_key(&control_key(id, &[]))
     }
 
     /// Writes the changes of one step.
-    pub fn write(&mut self, changes: Vec<Change>) {
+    pub(crate) fn write(&mut self, changes: Vec<Change>) {
         for change in changes {
             self.apply(change);
         }

@@ -2,7 +2,7 @@
 //! digits after `reveal`. Once the user confirms, it creates the link, claims the link's mailbox
 //! and sends `welcome`.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::limit::{LINK_ENVELOPE_VERSION, LINK_PAIRING_MS};
 use sealpost_protocol::link::pairing::{Challenge, Hello, Reveal, Welcome};
 use sealpost_protocol::link::payload::{Kind, PayloadId};

@@ -2,7 +2,7 @@
 //! `challenge` with `reveal`, and shows the digits. It creates the link once the user has confirmed
 //! *and* a valid `welcome` has arrived.
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::limit::LINK_ENVELOPE_VERSION;
 use sealpost_protocol::link::pairing::{Challenge, Hello, Reveal, Welcome};
 use sealpost_protocol::link::payload::{Kind, PayloadId};

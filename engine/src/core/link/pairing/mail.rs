@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::limit::LINK_LAST_MAX;
 use sealpost_protocol::link::envelope;
 use sealpost_protocol::link::key::Role;

@@ -10,7 +10,7 @@ use super::super::step::{LinkChange, LinkRequest, RequestId};
 
 /// Everything that one drain of a pairing asks for.
 #[derive(Debug, Default)]
-pub struct PairingStep {
+pub(crate) struct PairingStep {
     /// What to write, in this order, in one transaction.
     pub changes: Vec<LinkChange>,
     /// What to do after the commit, in this order.
@@ -19,7 +19,7 @@ pub struct PairingStep {
 
 /// What to do once the changes are durable.
 #[derive(Debug)]
-pub enum PairingEffect {
+pub(crate) enum PairingEffect {
     /// Ask the relay, then report by [`super::LinkPairing::handle_answer`].
     Request {
         /// About which mailbox; its keys are [`super::LinkPairing::keys`].
@@ -48,7 +48,7 @@ pub enum PairingEffect {
 
 /// One of the two mailboxes of a pairing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum PairingMailbox {
+pub(crate) enum PairingMailbox {
     /// That of the code.
     Code,
     /// That of the link that the pairing makes.
@@ -57,7 +57,7 @@ pub enum PairingMailbox {
 
 /// What to show of a pairing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PairingView {
+pub(crate) struct PairingView {
     /// How far it is.
     pub phase: PairingPhase,
     /// The digits to compare, once both sides have them.

@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 use rand_chacha::ChaCha12Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::link::code::PairingCode;
 use sealpost_protocol::link::envelope::seal;
 use sealpost_protocol::link::key::Direction;
@@ -706,7 +706,7 @@ fn the_codes_mailbox_is_to_be_erased_before_it_is_claimed() {
 /// read before its envelope came, and a page may be lost.
 #[test]
 fn a_pairing_comes_to_its_end_in_whatever_order_answers_and_frames_arrive() {
-    use rand_core::{Rng as _};
+    use rand_core::Rng as _;
 
     for seed in 0..200 {
         let mut rng = ChaCha12Rng::seed_from_u64(seed);

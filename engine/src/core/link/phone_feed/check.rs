@@ -11,7 +11,7 @@ use sealpost_protocol::link::feed::{
 use sha2::{Digest as _, Sha256};
 
 /// How many messages of a group a phone keeps, and so lists in a check.
-pub const HELD_MAX: usize = 3_000;
+pub(crate) const HELD_MAX: usize = 3_000;
 
 /// No history reaches this position. Ignoring greater ones keeps the answer within a body.
 const POSITION_MAX: u64 = 1 << 40;

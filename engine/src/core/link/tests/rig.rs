@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 use rand_chacha::ChaCha12Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::link::envelope;
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::{Kind, Payload, PayloadId};

@@ -1,7 +1,7 @@
 //! One side of a wormhole in the tests: the machine, what it has stored, and its connection.
 
 use rand_chacha::ChaCha12Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 
 use super::super::step::{
     Start, WormholeChange, WormholeEffect, WormholeEnd, WormholeEvent, WormholeMessage,

@@ -46,7 +46,7 @@ fn with_failed_message(home: &Home) -> Actor {
     // Pairing has used some of these ids. Only the one in flight has an effect.
     for push in 1..99 {
         let device = &mut actor.group.device;
-        device.handle_push_outcome(PushId(push), refused, NOW_MS, &mut OsRng);
+        device.handle_push_outcome(PushId(push), refused, NOW_MS, &mut system_rng());
     }
     actor.turn(None);
     assert_eq!(actor.group.store.outbox_copies(), Ok(0));

@@ -62,14 +62,14 @@ pub(super) fn connected_actor(home: &Home) -> Actor {
 
 fn admit(actors: &mut [Actor], joiner: usize) {
     let admitter = &mut actors[0].group.device;
-    let token = admitter.handle_start_pairing(PAIRED_MS, &mut OsRng);
+    let token = admitter.handle_start_pairing(PAIRED_MS, &mut system_rng());
     let device = &mut actors[joiner].group.device;
     device.handle_join(&token.unwrap(), PAIRED_MS).unwrap();
     exchange(actors, PAIRED_MS);
     let admitter = &mut actors[0].group.device;
     let request = admitter.pairing().window.unwrap().requests[0].id;
     admitter
-        .handle_accept(request, PAIRED_MS, &mut OsRng)
+        .handle_accept(request, PAIRED_MS, &mut system_rng())
         .unwrap();
     actors[joiner].group.device.handle_confirm_words();
     exchange(actors, PAIRED_MS);
@@ -97,7 +97,7 @@ fn exchange(actors: &mut [Actor], now_ms: u64) {
 
 /// Commits one step, and returns its pushes after acknowledging them.
 fn take_pushes(group: &mut Group, now_ms: u64) -> Vec<Push> {
-    let step = group.device.drain(now_ms, &mut OsRng, &group.store);
+    let step = group.device.drain(now_ms, &mut system_rng(), &group.store);
     group.commit(&step).unwrap();
     let device = &mut group.device;
     let mut pushes = Vec::new();
@@ -109,7 +109,7 @@ fn take_pushes(group: &mut Group, now_ms: u64) -> Vec<Push> {
         }
     }
     for push in &pushes {
-        device.handle_push_outcome(push.id, PushOutcome::Stored, now_ms, &mut OsRng);
+        device.handle_push_outcome(push.id, PushOutcome::Stored, now_ms, &mut system_rng());
     }
     pushes
 }

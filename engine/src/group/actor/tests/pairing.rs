@@ -15,8 +15,10 @@ fn actor_with_request(home: &Home) -> Actor {
     let mut actor = connected_actor(home);
     let now_ms = home.clock.now_ms();
     let device = &mut actor.group.device;
-    let token = device.handle_start_pairing(now_ms, &mut OsRng).unwrap();
-    let joiner = DeviceSecrets::generate(&mut OsRng);
+    let token = device
+        .handle_start_pairing(now_ms, &mut system_rng())
+        .unwrap();
+    let joiner = DeviceSecrets::generate(&mut system_rng());
     let name = DeviceName::derived(&joiner.keys().signing);
     let sealing = Sealing {
         author: &joiner.signing,
@@ -26,7 +28,7 @@ fn actor_with_request(home: &Home) -> Actor {
         tag: MessageTag::Pair,
         body: &PairBody::new(&token, &joiner.keys(), name).encode(),
     };
-    let envelope = seal(&sealing, &mut OsRng).unwrap();
+    let envelope = seal(&sealing, &mut system_rng()).unwrap();
     device.handle_deliver(SESSION, 1, envelope);
     actor.commit(Vec::new());
     let target = WordsTarget::Request(JoinRequestId(1));
@@ -48,7 +50,7 @@ async fn failed_commit_of_an_accept_leaves_the_pairing_window_unchanged() {
     actor.group.store.fill_disk(true);
     let device = &mut actor.group.device;
     device
-        .handle_accept(before.1[0].id, now_ms, &mut OsRng)
+        .handle_accept(before.1[0].id, now_ms, &mut system_rng())
         .unwrap();
     // Enough rows to need another page.
     (0..200).for_each(|_| device.handle_bad_frame(now_ms));
@@ -59,7 +61,7 @@ async fn failed_commit_of_an_accept_leaves_the_pairing_window_unchanged() {
     actor.backoff.reset();
     let device = &mut actor.group.device;
     device
-        .handle_accept(before.1[0].id, now_ms, &mut OsRng)
+        .handle_accept(before.1[0].id, now_ms, &mut system_rng())
         .unwrap();
     actor.commit(Vec::new());
     assert!(requests(&actor).is_none());

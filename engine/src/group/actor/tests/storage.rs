@@ -3,7 +3,7 @@
 use std::fs;
 
 use rand_chacha::ChaCha20Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;

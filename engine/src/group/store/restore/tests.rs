@@ -4,8 +4,8 @@ use sealpost_protocol::message_id::MessageId;
 use super::*;
 use crate::core::group::issue::DeliveryIssue;
 use crate::core::group::message::{DeliveryState, NewMessage};
-use crate::core::group::rows::Rows;
 use crate::core::group::step::Change;
+use crate::core::group::tests::rows::Rows;
 use crate::group::store::tests::{Home, keys, message, secrets, snapshot, some_changes};
 
 /// Asserts that the store and the in-memory model have the same snapshot, history and issue count.

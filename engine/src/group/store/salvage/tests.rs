@@ -18,7 +18,7 @@ const MESSAGES: u8 = 200;
 const ROWS_PER_PAGE: usize = 12;
 
 fn message(number: u8) -> NewMessage {
-    use rand_core::{SeedableRng};
+    use rand_core::SeedableRng;
     let keys = DeviceSecrets::generate(&mut rand_chacha::ChaCha20Rng::seed_from_u64(1)).keys();
     let author = Member {
         id: keys.signing.member_id(),

@@ -23,10 +23,10 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio::time::timeout;
 
-use crate::os::system_rng;
 use super::record::RecordReader;
 use super::*;
 use crate::net::timing::Timing;
+use crate::os::system_rng;
 
 /// A hang guard. It is shorter than the testkit's so that it expires before the default push
 /// session deadline, which would end a stuck session and let its test pass.
@@ -99,7 +99,8 @@ impl FakeRelay {
     pub(crate) async fn accept_receive(&self) -> RelaySide {
         let mut raw = Raw::accept(&self.receive).await;
         let expect =
-            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut system_rng()).unwrap();
+            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut system_rng())
+                .unwrap();
         let hello = raw.hello(RECEIVE_HELLO_BYTES).await;
         let (expect, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();
@@ -112,7 +113,8 @@ impl FakeRelay {
     pub(crate) async fn accept_and_see_no_key(&self) {
         let mut raw = Raw::accept(&self.receive).await;
         let expect =
-            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut system_rng()).unwrap();
+            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut system_rng())
+                .unwrap();
         let hello = raw.hello(RECEIVE_HELLO_BYTES).await;
         let (_, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();
@@ -123,7 +125,8 @@ impl FakeRelay {
 
     pub(crate) async fn accept_push(&self) -> RelaySide {
         let mut raw = Raw::accept(&self.push).await;
-        let expect = ExpectPushHello::with_prefix(Prefix::SEALPOST, &self.key, &mut system_rng()).unwrap();
+        let expect =
+            ExpectPushHello::with_prefix(Prefix::SEALPOST, &self.key, &mut system_rng()).unwrap();
         let hello = raw.hello(PUSH_HELLO_BYTES).await;
         let (channel, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();

@@ -35,7 +35,7 @@ struct MockRelay {
 impl MockRelay {
     fn new() -> Self {
         Self {
-            key: Arc::new(Mutex::new(NoiseSecret::generate(&mut OsRng))),
+            key: Arc::new(Mutex::new(NoiseSecret::generate(&mut system_rng()))),
             ip_route: Arc::default(),
             dialled: Arc::default(),
             open: Arc::default(),
@@ -67,7 +67,8 @@ impl MockRelay {
         let key = self.key.lock().unwrap().clone();
         let mut hello = [0; PREFIX_BYTES + 2 + RECEIVE_HELLO_BYTES];
         stream.read_exact(&mut hello).await.unwrap();
-        let expect = ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &key, &mut OsRng).unwrap();
+        let expect =
+            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &key, &mut system_rng()).unwrap();
         let (expect, answer) = expect.handle_hello(&hello[PREFIX_BYTES + 2..]).unwrap();
         stream.write_all(&answer).await.unwrap();
         let mut finish = [0; 2 + RECEIVE_FINISH_BYTES];
@@ -90,7 +91,7 @@ struct Rig {
 
 impl Rig {
     fn new(address: RelayAddress, mock: &MockRelay) -> Self {
-        let device = NoiseSecret::generate(&mut OsRng);
+        let device = NoiseSecret::generate(&mut system_rng());
         let route = Arc::new(Route {
             relay: address,
             device,
@@ -169,7 +170,7 @@ async fn changed_relay_key_gives_a_stable_state_and_few_log_lines() {
     rig.states();
 
     // The relay is reinstalled with a new key, and the open session ends.
-    *mock.key.lock().unwrap() = NoiseSecret::generate(&mut OsRng);
+    *mock.key.lock().unwrap() = NoiseSecret::generate(&mut system_rng());
     rig.goals.send_modify(|_| {});
     let (dialled_before, lines_before) = (
         mock.dialled.load(Ordering::SeqCst),
@@ -223,7 +224,7 @@ async fn goal_update_reconnects_at_once_during_a_session_or_backoff() {
     assert_eq!(rig.states().last(), Some(&Connection::Connected));
     assert_eq!(mock.open.load(Ordering::SeqCst), 1, "no second session");
     // Update the goal during the longest backoff.
-    *mock.key.lock().unwrap() = NoiseSecret::generate(&mut OsRng);
+    *mock.key.lock().unwrap() = NoiseSecret::generate(&mut system_rng());
     rig.goals.send_modify(|_| {});
     tokio::time::sleep(HOUR).await;
     *mock.key.lock().unwrap() = right;

@@ -30,7 +30,7 @@ struct Rig {
 impl Rig {
     /// `ip_route` is that of the first connection.
     fn new(ip_route: Option<IpRoute>) -> Self {
-        let key = NoiseSecret::generate(&mut OsRng);
+        let key = NoiseSecret::generate(&mut system_rng());
         let relay = RelayAddress::new(key.public(), "relay.invalid", 1, 1).unwrap();
         let first = Mutex::new(Some(ip_route));
         let connect = move || {
@@ -86,7 +86,7 @@ impl Rig {
 async fn serve(key: NoiseSecret, mut stream: DuplexStream, is_alive: bool) {
     let mut hello = [0; PREFIX_BYTES + 2 + PUSH_HELLO_BYTES];
     stream.read_exact(&mut hello).await.unwrap();
-    let expect = ExpectPushHello::with_prefix(Prefix::SEALPOST, &key, &mut OsRng).unwrap();
+    let expect = ExpectPushHello::with_prefix(Prefix::SEALPOST, &key, &mut system_rng()).unwrap();
     let (channel, answer) = expect.handle_hello(&hello[PREFIX_BYTES + 2..]).unwrap();
     stream.write_all(&answer).await.unwrap();
     let (mut sealer, _opener) = channel.split();

@@ -227,7 +227,8 @@ async fn wrong_key_is_distinguished_from_a_full_relay() {
         drop(raw);
         let mut raw = Raw::accept(&relay.receive).await;
         let expect =
-            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay.key, &mut OsRng).unwrap();
+            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay.key, &mut system_rng())
+                .unwrap();
         let hello = raw.hello(RECEIVE_HELLO_BYTES).await;
         let (_, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();

@@ -22,7 +22,7 @@ impl Rig {
     }
 
     fn with_dialler(relay: RelayAddress, timing: Timing, dialler: Dialler) -> Self {
-        let device = NoiseSecret::generate(&mut OsRng);
+        let device = NoiseSecret::generate(&mut system_rng());
         let route = Arc::new(Route { relay, device });
         let (goals, goals_of) = watch::channel(ReceiveGoal::Connect(route));
         let (commands, commands_of) = unbounded_channel();

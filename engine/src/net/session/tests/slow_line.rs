@@ -27,7 +27,8 @@ impl RelayEnd {
         stream.write_u8(PREFIX_ACCEPTED).await.unwrap();
         let mut hello = [0; 2 + PUSH_HELLO_BYTES];
         stream.read_exact(&mut hello).await.unwrap();
-        let expect = ExpectPushHello::with_prefix(Prefix::Extension, key, &mut OsRng).unwrap();
+        let expect =
+            ExpectPushHello::with_prefix(Prefix::Extension, key, &mut system_rng()).unwrap();
         let (channel, reply) = expect.handle_hello(&hello[2..]).unwrap();
         stream.write_all(&reply).await.unwrap();
         let (sealer, opener) = channel.split();
@@ -51,7 +52,7 @@ impl RelayEnd {
 }
 
 async fn open_session() -> (ExtensionSession, RelayEnd) {
-    let (key, timing) = (NoiseSecret::generate(&mut OsRng), Timing::default());
+    let (key, timing) = (NoiseSecret::generate(&mut system_rng()), Timing::default());
     let address = RelayAddress::new(key.public(), "relay.invalid", 1, 1).unwrap();
     let (near, far) = duplex(1_024);
     let near = Mutex::new(Some(near));
@@ -72,7 +73,7 @@ async fn open_session() -> (ExtensionSession, RelayEnd) {
 async fn blocked_upload_times_out_only_after_the_relays_last_report() {
     let (mut session, mut relay) = open_session().await;
     let (began, mut payload) = (Instant::now(), vec![0; 4_096]);
-    let key = PayloadKey::seal(&mut payload, &mut OsRng).unwrap();
+    let key = PayloadKey::seal(&mut payload, &mut system_rng()).unwrap();
     let request = Request::PutChunk { index: 0, key };
     let reporting = async {
         for _ in 0..20 {

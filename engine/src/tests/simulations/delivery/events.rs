@@ -1,6 +1,6 @@
 //! Generates a history's random and scripted events, and runs them until all devices are idle.
 
-use sealpost_engine::core::issue::HandlerError;
+use crate::core::group::issue::HandlerError;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_relay::store::BlobId;
 use sha2::{Digest as _, Sha256};
@@ -10,9 +10,9 @@ use super::model::Sent;
 use super::mutation::Mutation;
 use super::plan::Kind;
 use super::scenario::{RELAY, World};
-use crate::simulations::world::Verdict;
-use crate::simulations::world::clock::HOUR_MS;
-use crate::simulations::world::network::Reach;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::clock::HOUR_MS;
+use crate::tests::simulations::world::network::Reach;
 
 /// How many of the random events are followed by [`World::exchange`].
 const EXCHANGES_PER_MILLE: u32 = 150;

@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Mutex, PoisonError};
 
+use crate::core::group::step::{Effect, Push, SessionId};
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng as _};
-use sealpost_engine::core::step::{Effect, Push, SessionId};
+use rand_core::SeedableRng as _;
 
 use super::plan::{Kind, Plan};
-use crate::simulations::world::clock::START_MS;
-use crate::simulations::world::disk::Disk;
-use crate::simulations::world::network::{Path, Report, Route};
-use crate::simulations::world::relay::RelayPlan;
-use crate::simulations::world::{Scenario, Verdict, World};
+use crate::tests::simulations::world::clock::START_MS;
+use crate::tests::simulations::world::disk::Disk;
+use crate::tests::simulations::world::network::{Path, Report, Route};
+use crate::tests::simulations::world::relay::RelayPlan;
+use crate::tests::simulations::world::{Scenario, Verdict, World};
 
 const SESSION: SessionId = SessionId(1);
 

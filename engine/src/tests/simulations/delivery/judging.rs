@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::issue::{DeliveryIssue, Unreadable};
-use sealpost_engine::core::prekeys::Exchange;
-use sealpost_engine::core::step::{Change, Effect, SessionId, Step};
+use crate::core::group::issue::{DeliveryIssue, Unreadable};
+use crate::core::group::prekeys::Exchange;
+use crate::core::group::step::{Change, Effect, SessionId, Step};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::{HELD_BLOBS_MAX, OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX};
 use sealpost_protocol::message_id::MessageId;
@@ -14,7 +14,7 @@ use super::blob::tag_of;
 use super::model::Known;
 use super::mutation::Mutation;
 use super::scenario::{Delivery, RELAY, World};
-use crate::simulations::world::{Scenario as _, Verdict};
+use crate::tests::simulations::world::{Scenario as _, Verdict};
 
 /// The relay counts lives in whole seconds, and ends none too early.
 const RELAY_SECOND_MS: u64 = 1_000;

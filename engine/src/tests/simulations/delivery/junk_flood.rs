@@ -3,7 +3,7 @@
 //! The flood wins every race: before a member's push is answered, it has taken all the room that
 //! the relay has, both anonymously and with its own delivery token.
 
-use sealpost_engine::core::relay_list::AddedServers;
+use crate::core::group::relays::relay_list::AddedServers;
 use std::collections::BTreeSet;
 
 use sealpost_protocol::access::DeliveryToken;
@@ -15,11 +15,11 @@ use super::blob::{set_version, tag_of};
 use super::model::{Known, Sent};
 use super::plan::Faults;
 use super::scenario::{RELAY, World};
-use crate::simulations::world::Verdict;
-use crate::simulations::world::disk::Disk;
-use crate::simulations::world::key_log::open;
-use crate::simulations::world::network::Reach;
-use crate::simulations::world::relay::RELAY_KEY;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::disk::Disk;
+use crate::tests::simulations::world::key_log::open;
+use crate::tests::simulations::world::network::Reach;
+use crate::tests::simulations::world::relay::RELAY_KEY;
 
 const SENDER: usize = 0;
 const VICTIM: usize = 1;

@@ -7,13 +7,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_engine::core::issue::{DeliveryIssue, SendFailure, Unreadable};
-use sealpost_engine::core::message::DeliveryState;
+use crate::core::group::issue::{DeliveryIssue, SendFailure, Unreadable};
+use crate::core::group::message::DeliveryState;
 use sealpost_protocol::limit::{OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::wrapper::PrekeyId;
 
-use crate::simulations::world::Verdict;
+use crate::tests::simulations::world::Verdict;
 
 /// One message of the app, as it was sent.
 #[derive(Clone, Debug)]

@@ -5,7 +5,7 @@
 
 /// One check switched off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Mutation {
+pub(crate) enum Mutation {
     /// The relay answers a push before its commit.
     RelayAcksBeforeCommit,
     /// The relay keeps blobs for 29 days only.
@@ -86,7 +86,7 @@ pub enum Mutation {
 
 impl Mutation {
     /// Every mutation.
-    pub const ALL: [Self; 38] = [
+    pub(crate) const ALL: [Self; 38] = [
         Self::RelayAcksBeforeCommit,
         Self::RelayLifeTooShort,
         Self::SendReturnsBeforeCommit,

@@ -3,16 +3,16 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use sealpost_engine::core::message::Message;
-use sealpost_engine::core::relay_access::AccessPlan;
-use sealpost_engine::core::step::{HandlerRun, Push, SessionId};
+use crate::core::group::message::Message;
+use crate::core::group::relays::relay_access::AccessPlan;
+use crate::core::group::step::{HandlerRun, Push, SessionId};
 use sealpost_protocol::message_id::MessageId;
 
 use super::model::{Known, Shown};
 use super::scenario::RELAY;
-use crate::simulations::world::disk::Disk;
-use crate::simulations::world::network::Reach;
-use crate::simulations::world::node::Node;
+use crate::tests::simulations::world::disk::Disk;
+use crate::tests::simulations::world::network::Reach;
+use crate::tests::simulations::world::node::Node;
 
 /// A run of the message handler.
 pub(super) struct Run {

@@ -1,9 +1,9 @@
 //! Derives from a seed which faults may occur in its history.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{Rng};
+use rand_core::Rng;
 
-use crate::simulations::world::relay::RelayPlan;
+use crate::tests::simulations::world::relay::RelayPlan;
 
 /// A store that strangers fill with a few hundred large pushes.
 pub(super) const SMALL_STORE_BYTES: u64 = 4 << 20;

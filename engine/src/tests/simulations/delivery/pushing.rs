@@ -1,6 +1,6 @@
 //! The way of a push or a batch from its device to the relay, and of the answer back.
 
-use sealpost_engine::core::step::Push;
+use crate::core::group::step::Push;
 use sealpost_protocol::access::DeliveryToken;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
@@ -11,8 +11,8 @@ use super::blob::{set_version, tag_of};
 use super::model::Known;
 use super::mutation::Mutation;
 use super::scenario::{RELAY, World};
-use crate::simulations::world::Verdict;
-use crate::simulations::world::network::{Report, reports};
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::network::{Report, reports};
 
 impl World {
     /// Puts a batch on the wire, in the version that the device speaks.

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
-use sealpost_engine::core::message::DeliveryState;
+use crate::core::group::issue::{DeliveryIssue, SendFailure};
+use crate::core::group::message::DeliveryState;
 use sealpost_relay::store::BlobId;
 
 use super::model::Sent;
 use super::plan::Faults;
 use super::scenario::{RELAY, World};
-use crate::simulations::world::Verdict;
-use crate::simulations::world::clock::DAY_MS;
-use crate::simulations::world::network::Reach;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::clock::DAY_MS;
+use crate::tests::simulations::world::network::Reach;
 
 /// Rounds of a second after which a history that goes on is taken never to end.
 const ROUNDS_MAX: usize = 3_000;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::core::message::DeliveryState;
+use crate::core::group::message::DeliveryState;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::message_id::MessageId;
 
@@ -10,7 +10,7 @@ use super::events::name;
 use super::model::Sent;
 use super::mutation::Mutation;
 use super::scenario::{World, app_message};
-use crate::simulations::world::Verdict;
+use crate::tests::simulations::world::Verdict;
 
 impl World {
     /// Two messages whose calls are settled together: no row goes before the others.

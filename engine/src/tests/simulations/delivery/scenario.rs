@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::core::group::issue::{DeliveryIssue, Unreadable};
+use crate::core::group::message::Message;
+use crate::core::group::step::{Change, Effect, HandlerRun, Push, SessionId, Step};
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng as _, SeedableRng as _};
-use sealpost_engine::core::issue::{DeliveryIssue, Unreadable};
-use sealpost_engine::core::message::Message;
-use sealpost_engine::core::step::{Change, Effect, HandlerRun, Push, SessionId, Step};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::{APP_MESSAGE_ID_BYTES, HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
@@ -20,13 +20,13 @@ use super::model::{Known, Model, Sent};
 use super::mutation::Mutation;
 use super::node::{NodeState, Run};
 use super::plan::{Faults, Kind, Plan};
-use crate::simulations::world::clock::DAY_MS;
-use crate::simulations::world::disk::Disk;
-use crate::simulations::world::network::{Path, Reach, Route};
-use crate::simulations::world::relay::RELAY_KEY;
-use crate::simulations::world::shell::StepEnd;
-use crate::simulations::world::users::text_body;
-use crate::simulations::world::{self, Fate, Scenario, Verdict};
+use crate::tests::simulations::world::clock::DAY_MS;
+use crate::tests::simulations::world::disk::Disk;
+use crate::tests::simulations::world::network::{Path, Reach, Route};
+use crate::tests::simulations::world::relay::RELAY_KEY;
+use crate::tests::simulations::world::shell::StepEnd;
+use crate::tests::simulations::world::users::text_body;
+use crate::tests::simulations::world::{self, Fate, Scenario, Verdict};
 
 /// The number of the only relay.
 pub(super) const RELAY: usize = 0;

@@ -1,18 +1,18 @@
 //! Regression histories, written out step by step. A seed can't preserve one, because any change to
 //! the generator gives that seed a different history.
 
+use crate::core::group::issue::DeliveryIssue;
+use crate::core::status::Status;
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng as _};
-use sealpost_engine::core::issue::DeliveryIssue;
-use sealpost_engine::core::status::Status;
+use rand_core::SeedableRng as _;
 
 use super::junk_flood::JunkFlood;
 use super::mutation::Mutation;
 use super::plan::{Faults, Kind, Plan, SMALL_STORE_BYTES};
 use super::scenario::{RELAY, World};
-use crate::simulations::world::Verdict;
-use crate::simulations::world::clock::DAY_MS;
-use crate::simulations::world::relay::RelayPlan;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::clock::DAY_MS;
+use crate::tests::simulations::world::relay::RelayPlan;
 
 fn world(kind: Kind, devices: usize, faults: Faults, relay: RelayPlan) -> World {
     let plan = Plan {

@@ -1,7 +1,7 @@
 //! The events that are specific to each kind of history: upgrades, restored and copied stores,
 //! floods, exact age and expiry boundaries, and the end of the group.
 
-use sealpost_engine::core::status::Status;
+use crate::core::status::Status;
 use sealpost_protocol::limit::{OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX, REPLAY_WINDOW_MS};
 
 use super::blob::set_version;
@@ -10,9 +10,9 @@ use super::mutation::Mutation;
 use super::node::Backup;
 use super::plan::Faults;
 use super::scenario::World;
-use crate::simulations::world::Verdict;
-use crate::simulations::world::clock::{DAY_MS, HOUR_MS};
-use crate::simulations::world::network::Reach;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::clock::{DAY_MS, HOUR_MS};
+use crate::tests::simulations::world::network::Reach;
 
 impl World {
     /// The device's program is replaced by one that speaks the newer version.

@@ -1,14 +1,14 @@
 //! What the engine's registrar does around the machine: it registers delivery tokens, and repeats
 //! a refused push with one.
 
-use sealpost_engine::core::step::Push;
+use crate::core::group::step::Push;
 use sealpost_protocol::access::DeliveryToken;
 
 use super::mutation::Mutation;
 use super::scenario::{RELAY, World};
-use crate::simulations::world::Verdict;
-use crate::simulations::world::network::Report;
-use crate::simulations::world::relay::RELAY_KEY;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::network::Report;
+use crate::tests::simulations::world::relay::RELAY_KEY;
 
 impl World {
     /// Sends a connected device's plan to the relay, once per session and whenever it changes.

@@ -4,42 +4,42 @@ use std::fmt::Write as _;
 
 /// One history's figures.
 #[derive(Clone, Debug, Default)]
-pub struct History {
+pub(crate) struct History {
     /// Messages and states that were queued and durable.
-    pub sent: u64,
+    pub(crate) sent: u64,
     /// Of those, how many never arrived, states that a newer one replaced apart.
-    pub lost: u64,
+    pub(crate) lost: u64,
     /// Of the lost ones, those that a device had when it was set back to a copy without them.
-    pub set_back: u64,
+    pub(crate) set_back: u64,
     /// Slots that stay taken at the end.
-    pub stuck: u64,
+    pub(crate) stuck: u64,
     /// Rows that stay in an outbox at the end.
-    pub waiting: u64,
+    pub(crate) waiting: u64,
     /// Deliveries of what had been delivered.
-    pub repeated: u64,
+    pub(crate) repeated: u64,
     /// Messages that arrived before an earlier one, where nothing but crashes and lost
     /// requests happened.
-    pub reordered: u64,
+    pub(crate) reordered: u64,
     /// Rows that a device reported as failed.
-    pub failed: u64,
+    pub(crate) failed: u64,
     /// Envelopes that a device reported as unreadable, though all are authentic.
-    pub unreadable: u64,
+    pub(crate) unreadable: u64,
     /// What copies of the devices' keys opened.
-    pub secrecy: Secrecy,
+    pub(crate) secrecy: Secrecy,
     /// Crashes of devices.
-    pub crashes: u64,
+    pub(crate) crashes: u64,
     /// Requests.
-    pub requests: u64,
+    pub(crate) requests: u64,
     /// Whether the quiet end came.
-    pub is_settled: bool,
+    pub(crate) is_settled: bool,
     /// What is told of it, when a history goes wrong.
-    pub told: String,
+    pub(crate) told: String,
 }
 
 impl History {
     /// Whether something that must never happen happened, where no device is set back.
     #[must_use]
-    pub const fn is_broken(&self) -> bool {
+    pub(crate) const fn is_broken(&self) -> bool {
         self.lost > 0
             || self.stuck > 0
             || self.waiting > 0
@@ -53,25 +53,25 @@ impl History {
 
 /// The results of trying copied keys on the recorded envelopes.
 #[derive(Clone, Debug, Default)]
-pub struct Secrecy {
+pub(crate) struct Secrecy {
     /// Envelopes whose payload names an epoch.
-    pub announcing: u64,
+    pub(crate) announcing: u64,
     /// How often a device began to write under a later epoch.
-    pub moves: u64,
+    pub(crate) moves: u64,
     /// Attempts on envelopes of an epoch that the device had left.
-    pub erased: u64,
+    pub(crate) erased: u64,
     /// Those of them that succeeded.
-    pub erased_opened: u64,
+    pub(crate) erased_opened: u64,
     /// Messages that opened because the device hadn't left their epoch in time.
-    pub overdue_opened: u64,
+    pub(crate) overdue_opened: u64,
     /// Envelopes that opened with a key that was rightly still there.
-    pub current_opened: u64,
+    pub(crate) current_opened: u64,
 }
 
 impl Secrecy {
     /// Whether a copy opened something that it must not.
     #[must_use]
-    pub const fn is_broken(&self) -> bool {
+    pub(crate) const fn is_broken(&self) -> bool {
         self.erased_opened > 0 || self.overdue_opened > 0
     }
 
@@ -87,18 +87,18 @@ impl Secrecy {
 
 /// The sums of many histories.
 #[derive(Clone, Debug, Default)]
-pub struct Account {
+pub(crate) struct Account {
     /// Their figures, added.
-    pub sum: History,
+    pub(crate) sum: History,
     /// How many there were.
-    pub histories: u64,
+    pub(crate) histories: u64,
     /// The seeds of those in which something happened that never may.
-    pub broken: Vec<u64>,
+    pub(crate) broken: Vec<u64>,
 }
 
 impl Account {
     /// Adds one.
-    pub fn count(&mut self, seed: u64, history: &History) {
+    pub(crate) fn count(&mut self, seed: u64, history: &History) {
         self.histories += 1;
         let sum = &mut self.sum;
         sum.sent += history.sent;
@@ -120,7 +120,7 @@ impl Account {
 
     /// One line about them.
     #[must_use]
-    pub fn line(&self) -> String {
+    pub(crate) fn line(&self) -> String {
         let sum = &self.sum;
         let mut line = format!(
             "{} histories, {} sent, {} lost ({} with a device that was set back), {} stuck, \

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use sealpost_engine::core::link::{
+use crate::core::link::{
     Answer, Link, LinkEffect, LinkEvent, LinkRequest, LinkStep, RequestId, RowKind, WatchClose,
     WatchEvent,
 };

@@ -1,32 +1,32 @@
 //! The RNG of a history, and a lossy connection to the relay.
 
+use crate::core::link::{
+    Answer, Done, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders,
+};
 use bytes::Bytes;
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng as _, SeedableRng as _};
-use sealpost_engine::core::link::{
-    Answer, Done, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders,
-};
 use sealpost_protocol::limit::LINK_PAGE_ENVELOPES_MAX;
 use sealpost_protocol::link::key::LinkKeys;
 use sealpost_relay::mailbox::{DirectionHead, MailboxAccess, Making, MemoryMailboxes, Refusal};
 
 /// Everything that happens by chance in a history.
-pub struct SeededRng(pub ChaCha8Rng);
+pub(crate) struct SeededRng(pub(crate) ChaCha8Rng);
 
 impl SeededRng {
     /// Creates the generator for a seed.
     #[must_use]
-    pub fn new(seed: u64) -> Self {
+    pub(crate) fn new(seed: u64) -> Self {
         Self(ChaCha8Rng::seed_from_u64(seed))
     }
 
     /// A number below `end`, which isn't 0.
-    pub fn below(&mut self, end: u64) -> u64 {
+    pub(crate) fn below(&mut self, end: u64) -> u64 {
         self.0.next_u64() % end
     }
 
     /// Whether something with this chance, in per mille, happens.
-    pub fn happens(&mut self, per_mille: u64) -> bool {
+    pub(crate) fn happens(&mut self, per_mille: u64) -> bool {
         self.below(1_000) < per_mille
     }
 }

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::core::link::{Answer, Done, LinkRequest};
+use crate::core::link::{Answer, Done, LinkRequest};
 use sealpost_protocol::link::envelope;
 use sealpost_protocol::link::key::{LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;

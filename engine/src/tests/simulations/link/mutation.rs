@@ -2,7 +2,7 @@
 
 /// A rule that both devices break.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mutation {
+pub(crate) enum Mutation {
     /// The link key stays on the disk beside the chains.
     KeepsLinkKey,
     /// Replaced chains stay on the disk.

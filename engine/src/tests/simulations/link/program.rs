@@ -1,6 +1,6 @@
 //! The programs that a simulated device can run. The engine's machine plays all of them.
 
-use sealpost_engine::core::link::PageEnvelope;
+use crate::core::link::PageEnvelope;
 use sealpost_protocol::link::envelope;
 use sealpost_protocol::link::key::{Direction, LinkKeys, Role};
 use sealpost_protocol::link::payload::Payload;

@@ -2,9 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_engine::core::link::{
-    Link, LinkChange, LinkRow, LinkSnapshot, LinkTables, OutboxRow, RowKind,
-};
+use crate::core::link::{Link, LinkChange, LinkRow, LinkSnapshot, LinkTables, OutboxRow, RowKind};
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
 

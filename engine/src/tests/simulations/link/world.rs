@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::core::link::timing::{ACK_ROOM_MS, BACKOFF_MAX_MS};
-use sealpost_engine::core::link::{Answer, LinkRequest, RowKind, WatchClose, WatchEvent};
+use crate::core::link::timing::{ACK_ROOM_MS, BACKOFF_MAX_MS};
+use crate::core::link::{Answer, LinkRequest, RowKind, WatchClose, WatchEvent};
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
 

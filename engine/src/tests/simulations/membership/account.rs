@@ -11,51 +11,51 @@ const SEEDS_NAMED_MAX: usize = 5;
 
 /// What one history came to.
 #[derive(Clone, Debug)]
-pub struct History {
+pub(crate) struct History {
     /// The judgement; nothing where the attack had no occasion.
-    pub verdict: Option<Verdict>,
+    pub(crate) verdict: Option<Verdict>,
     /// Manifests pushed to the relay.
-    pub pushed: usize,
+    pub(crate) pushed: usize,
     /// Devices that had to go because the group was overfull.
-    pub dropped: usize,
+    pub(crate) dropped: usize,
     /// Whether some device has folded old manifests away.
-    pub has_folded: bool,
+    pub(crate) has_folded: bool,
     /// What happened, where that was asked for.
-    pub journal: Vec<String>,
+    pub(crate) journal: Vec<String>,
 }
 
 /// Histories of one scenario under one rule.
 #[derive(Clone, Debug, Default)]
-pub struct Account {
+pub(crate) struct Account {
     /// Histories judged.
-    pub histories: u64,
+    pub(crate) histories: u64,
     /// Histories in which anything is wrong that a rule could have mended.
-    pub violations: u64,
+    pub(crate) violations: u64,
     /// Histories that end in camps.
-    pub partitions: u64,
+    pub(crate) partitions: u64,
     /// Histories in which a removal reached nobody.
-    pub info_deaths: u64,
+    pub(crate) info_deaths: u64,
     /// Histories in which a removal reached one camp and not another.
-    pub unheard: u64,
+    pub(crate) unheard: u64,
     /// Those of them in which it reached that camp, signed by somebody in limbo there.
-    pub heard_from_limbo: u64,
+    pub(crate) heard_from_limbo: u64,
     /// Histories in which some device folded old manifests away.
-    pub folded: u64,
+    pub(crate) folded: u64,
     /// Histories in which a removed device or a puppet of it is a member.
-    pub puppets: u64,
+    pub(crate) puppets: u64,
     /// Manifests pushed.
-    pub pushed: usize,
+    pub(crate) pushed: usize,
     /// Devices dropped from overfull groups.
-    pub dropped: usize,
+    pub(crate) dropped: usize,
     /// How often each kind of failure occurred.
-    pub kinds: BTreeMap<Failure, u64>,
+    pub(crate) kinds: BTreeMap<Failure, u64>,
     /// The first seeds that broke the rule.
-    pub seeds: Vec<u64>,
+    pub(crate) seeds: Vec<u64>,
 }
 
 impl Account {
     /// Counts one history of an ordinary scenario, or of one with a rogue.
-    pub fn count(&mut self, scenario: &Scenario, seed: u64, history: &History) {
+    pub(crate) fn count(&mut self, scenario: &Scenario, seed: u64, history: &History) {
         let Some(verdict) = &history.verdict else {
             return;
         };
@@ -85,7 +85,7 @@ impl Account {
     }
 
     /// Adds what another thread counted.
-    pub fn add(&mut self, other: Self) {
+    pub(crate) fn add(&mut self, other: Self) {
         self.histories += other.histories;
         self.violations += other.violations;
         self.partitions += other.partitions;
@@ -106,13 +106,13 @@ impl Account {
 
     /// How often a kind of failure occurred.
     #[must_use]
-    pub fn of(&self, failure: Failure) -> u64 {
+    pub(crate) fn of(&self, failure: Failure) -> u64 {
         self.kinds.get(&failure).copied().unwrap_or_default()
     }
 
     /// What the histories say about the goal.
     #[must_use]
-    pub fn standing(&self, goal: Goal) -> Standing {
+    pub(crate) fn standing(&self, goal: Goal) -> Standing {
         let is_never_met = match goal {
             Goal::Shown => false,
             Goal::NoPuppet => self.puppets > 0,
@@ -135,7 +135,7 @@ impl Account {
 
     /// The share of histories that break the rule lies in here in 95 of 100 cases (Wilson).
     #[must_use]
-    pub fn interval(&self) -> (f64, f64) {
+    pub(crate) fn interval(&self) -> (f64, f64) {
         if self.histories == 0 {
             return (0.0, 1.0);
         }
@@ -152,7 +152,7 @@ impl Account {
 
     /// The line of a scenario.
     #[must_use]
-    pub fn line(&self, scenario: &Scenario) -> String {
+    pub(crate) fn line(&self, scenario: &Scenario) -> String {
         let kinds = self.kinds.iter();
         let kinds: String = kinds
             .map(|(kind, count)| format!(", {kind} {count}"))
@@ -182,7 +182,7 @@ const DEVIATIONS: f64 = 1.96;
 
 /// What histories say about a goal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub(crate) enum Standing {
     /// It is met.
     Met,
     /// It is missed.

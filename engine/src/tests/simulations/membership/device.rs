@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
+use crate::core::group::membership::is_anchor;
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng as _};
-use sealpost_engine::core::membership::is_anchor;
+use rand_core::SeedableRng as _;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, SigningPublic, SigningSecret};
 use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
 use sealpost_protocol::name::DeviceName;

@@ -6,10 +6,10 @@
 
 use std::collections::BTreeMap;
 
-use rand_chacha::ChaCha8Rng;
-use sealpost_engine::core::membership::{
+use crate::core::group::membership::{
     Leave, Membership, MembershipEffect, MembershipSnapshot, has_room_before_anchor,
 };
+use rand_chacha::ChaCha8Rng;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic, SigningSecret};
 use sealpost_protocol::manifest::{Member, SignedManifest};
 

@@ -13,22 +13,22 @@ use super::world::World;
 
 /// What it may do besides signing as itself, on the greatest manifest, one version up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Arts {
+pub(crate) struct Arts {
     /// It brings devices of its own in, which sign too.
-    pub puppets: bool,
+    pub(crate) puppets: bool,
     /// It jumps up to 3,000 versions ahead.
-    pub jumps: bool,
+    pub(crate) jumps: bool,
     /// It builds on any manifest it ever knew.
-    pub old_parents: bool,
+    pub(crate) old_parents: bool,
     /// It sends to those that wait for their anchor too, more than they keep.
-    pub pending: bool,
+    pub(crate) pending: bool,
     /// It sends what it and its puppets sign as if it were older than the anchors it issued.
-    pub history: bool,
+    pub(crate) history: bool,
 }
 
 impl Arts {
     /// None of them.
-    pub const NONE: Self = Self {
+    pub(crate) const NONE: Self = Self {
         puppets: false,
         jumps: false,
         old_parents: false,
@@ -37,7 +37,7 @@ impl Arts {
     };
 
     /// All that is no attack of its own.
-    pub const ALL: Self = Self {
+    pub(crate) const ALL: Self = Self {
         puppets: true,
         jumps: true,
         old_parents: true,

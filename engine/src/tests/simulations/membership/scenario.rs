@@ -16,15 +16,15 @@ const BURST_GAP_STEPS: u64 = 15;
 
 /// A schedule.
 #[derive(Clone, Copy, Debug)]
-pub struct Scenario {
+pub(crate) struct Scenario {
     /// The word by which it is asked for, with a seed: `s4-17`.
-    pub id: &'static str,
+    pub(crate) id: &'static str,
     /// What it is.
-    pub title: &'static str,
+    pub(crate) title: &'static str,
     /// What must come of it.
-    pub goal: Goal,
+    pub(crate) goal: Goal,
     /// Its share of the time, beside the others'.
-    pub weight: u32,
+    pub(crate) weight: u32,
     /// The fewest and most devices at the start.
     pub(super) founders: (u64, u64),
     /// The fewest and most changes.
@@ -40,7 +40,7 @@ pub struct Scenario {
 
 /// What a scenario must show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Goal {
+pub(crate) enum Goal {
     /// No history breaks the rule.
     Never,
     /// At most so many histories in a million break the rule.
@@ -153,7 +153,7 @@ const PUPPETS: Arts = Arts {
 };
 
 /// All of them, in the order in which they are told.
-pub const SCENARIOS: [Scenario; 20] = [
+pub(crate) const SCENARIOS: [Scenario; 20] = [
     STRESS,
     Scenario {
         id: "s2",
@@ -303,13 +303,13 @@ pub const SCENARIOS: [Scenario; 20] = [
 impl Scenario {
     /// The scenario with this id.
     #[must_use]
-    pub fn find(id: &str) -> Option<&'static Self> {
+    pub(crate) fn find(id: &str) -> Option<&'static Self> {
         SCENARIOS.iter().find(|scenario| scenario.id == id)
     }
 
     /// Whether a removed device attacks in it.
     #[must_use]
-    pub const fn is_attacked(&self) -> bool {
+    pub(crate) const fn is_attacked(&self) -> bool {
         self.attack.is_some()
     }
 

@@ -1,7 +1,7 @@
 //! What one admission into a quiet group costs: manifests pushed, and their bytes.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::limit::GROUP_MEMBERS_MAX;
 
@@ -19,7 +19,7 @@ const ANCESTORS: usize = 4;
 
 /// An admission into a group in which nothing else happens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Admission {
+pub(crate) enum Admission {
     /// Into a new group, which has so many members afterwards.
     New(usize),
     /// Into a group of 32 that has seen as many removals as a newcomer is told of, each on a
@@ -29,11 +29,11 @@ pub enum Admission {
 
 /// Blobs and their bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Traffic {
+pub(crate) struct Traffic {
     /// Manifests pushed.
-    pub blobs: usize,
+    pub(crate) blobs: usize,
     /// The bytes of their Envelopes.
-    pub bytes: usize,
+    pub(crate) bytes: usize,
 }
 
 impl Traffic {
@@ -43,7 +43,7 @@ impl Traffic {
     ///
     /// If the group doesn't agree afterwards.
     #[must_use]
-    pub fn of(admission: Admission, rule: Rule) -> Self {
+    pub(crate) fn of(admission: Admission, rule: Rule) -> Self {
         match rule {
             Rule::Product => measure::<Product>(admission),
             Rule::Published => measure::<Published>(admission),

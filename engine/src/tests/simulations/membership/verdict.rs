@@ -20,7 +20,7 @@ use super::world::{Intent, What, World};
 
 /// What can be wrong at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Failure {
+pub(crate) enum Failure {
     /// Live devices differ in the current manifest or in the members.
     Fork,
     /// An admitted device is not a member, and nobody wanted that.
@@ -53,20 +53,20 @@ impl fmt::Display for Failure {
 
 /// The outcome of one history.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Verdict {
+pub(crate) struct Verdict {
     /// What is wrong and shouldn't be.
-    pub failures: BTreeSet<Failure>,
+    pub(crate) failures: BTreeSet<Failure>,
     /// The live devices form camps.
-    pub is_partition: bool,
+    pub(crate) is_partition: bool,
     /// A removal reached no live device.
-    pub is_info_death: bool,
+    pub(crate) is_info_death: bool,
     /// A removal reached live devices of one camp, and none of another.
-    pub is_unheard: bool,
+    pub(crate) is_unheard: bool,
     /// One that counts as unheard did reach that camp, but only signed by somebody whom it
     /// holds in limbo.
-    pub is_heard_from_limbo: bool,
+    pub(crate) is_heard_from_limbo: bool,
     /// A member lists a removed device that went on signing, or one of its puppets.
-    pub lists_rogue: bool,
+    pub(crate) lists_rogue: bool,
 }
 
 /// Judges a world at rest.

@@ -2,20 +2,20 @@
 
 use std::collections::BTreeSet;
 
+use crate::core::group::message::AppMessageId;
+use crate::core::group::step::{Change, Push, Step};
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng as _};
-use sealpost_engine::core::message::AppMessageId;
-use sealpost_engine::core::step::{Change, Push, Step};
+use rand_core::SeedableRng as _;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::wrapper::Wrapper;
 
-use crate::simulations::world::key_log::open;
-use crate::simulations::world::network::{Path, Reach};
-use crate::simulations::world::relay::RelayPlan;
-use crate::simulations::world::{self, Fate, Scenario, Verdict};
+use crate::tests::simulations::world::key_log::open;
+use crate::tests::simulations::world::network::{Path, Reach};
+use crate::tests::simulations::world::relay::RelayPlan;
+use crate::tests::simulations::world::{self, Fate, Scenario, Verdict};
 
 /// Half of the longest time from a push to its answer.
 const LATENCY_MS_MAX: u64 = 20;

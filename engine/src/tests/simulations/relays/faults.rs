@@ -1,8 +1,8 @@
 //! The faults of networks, relays and devices, and their end.
 
 use super::scenario::World;
-use crate::simulations::world::Verdict;
-use crate::simulations::world::network::{Path, Reach};
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::network::{Path, Reach};
 
 /// How long a closing program waits at most for the answers to its last pushes.
 const CLOSING_MS_MAX: u64 = 1_000;

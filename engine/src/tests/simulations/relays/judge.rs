@@ -20,9 +20,9 @@ mod secrecy;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_engine::core::message::NewMessage;
-use sealpost_engine::core::relay_list::{GroupRelay, ListedState, RelayRole};
-use sealpost_engine::core::step::{Change, Push};
+use crate::core::group::message::NewMessage;
+use crate::core::group::relays::relay_list::{GroupRelay, ListedState, RelayRole};
+use crate::core::group::step::{Change, Push};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::envelope::MessageTag;
@@ -32,8 +32,8 @@ use sealpost_protocol::wrapper::WHOLE_OVERHEAD_BYTES_MAX;
 
 pub(super) use self::secrecy::Theft;
 use super::scenario::World;
-use crate::simulations::world::Verdict;
-use crate::simulations::world::network::Path;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::network::Path;
 
 /// A sender and a recipient.
 pub(super) type Pair = (usize, usize);

@@ -1,14 +1,14 @@
 //! The faults that put prekeys out of step: restored stores, wrong clocks, lost announcements,
 //! stale copies and junk.
 
-use sealpost_engine::core::rows::Rows;
-use sealpost_engine::core::step::Push;
+use crate::core::group::step::Push;
+use crate::core::group::tests::rows::Rows;
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::wrapper::{PrekeySecret, wrap};
 
 use super::scenario::World;
-use crate::simulations::world::Verdict;
-use crate::simulations::world::clock::DAY_MS;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::clock::DAY_MS;
 
 /// How wrong a clock can be. A jump of twice as much doesn't yet make the outbox expire.
 const CLOCK_ERROR_MS_MAX: u64 = 10 * DAY_MS;

@@ -2,22 +2,22 @@
 
 use std::ops::RangeInclusive;
 
-use sealpost_engine::core::prekeys::Exchange;
-use sealpost_engine::core::step::{Change, Push};
+use crate::core::group::prekeys::Exchange;
+use crate::core::group::step::{Change, Push};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope, Sealing, seal};
 
 use super::scenario::World;
-use crate::simulations::world::Verdict;
-use crate::simulations::world::key_log::open;
-use crate::simulations::world::network::Path;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::key_log::open;
+use crate::tests::simulations::world::network::Path;
 
 /// The fields of an app message with which members compare and repair their state.
 const REPAIR_FIELDS: RangeInclusive<usize> = 27..=30;
 
 /// A rule that every device breaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mutation {
+pub(crate) enum Mutation {
     /// A text that one relay has acknowledged is skipped on the others, though it is unconfirmed.
     SkipsUnconfirmedCopies,
     /// Everything is pushed to a dropped relay, once there is one.

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::core::rows::Rows;
-use sealpost_engine::core::step::{Change, Push, Step};
+use crate::core::group::step::{Change, Push, Step};
+use crate::core::group::tests::rows::Rows;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
@@ -13,9 +13,9 @@ use super::Mutation;
 use super::judge::Account;
 use super::wiretap::Wiretap;
 use super::year::Ledger;
-use crate::simulations::world::network::Path;
-use crate::simulations::world::relay::Relay;
-use crate::simulations::world::{self, Fate, Scenario, Verdict};
+use crate::tests::simulations::world::network::Path;
+use crate::tests::simulations::world::relay::Relay;
+use crate::tests::simulations::world::{self, Fate, Scenario, Verdict};
 
 pub(super) type World = world::World<Relays>;
 pub(super) type Node = world::node::Node<NodeState>;

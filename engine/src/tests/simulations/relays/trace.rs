@@ -4,18 +4,18 @@
 //! queued about 500 ms after the start. A `*` marks an action of a user, or a fault. `k3` is
 //! a prekey.
 
-use sealpost_engine::core::step::Change;
+use crate::core::group::step::Change;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::copy_control::CopyControl;
 use sealpost_protocol::envelope::MessageTag;
-use sealpost_protocol::internal::repair::RepairFields;
 use sealpost_protocol::manifest::SignedManifest;
+use sealpost_protocol::repair::RepairFields;
 
 use super::judge::number_of;
 use super::scenario::World;
-use crate::simulations::world::clock::START_MS;
-use crate::simulations::world::key_log::KeyLog;
+use crate::tests::simulations::world::clock::START_MS;
+use crate::tests::simulations::world::key_log::KeyLog;
 
 impl World {
     pub(super) fn note_change(&mut self, node: usize, change: &Change) {

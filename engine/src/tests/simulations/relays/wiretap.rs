@@ -11,7 +11,7 @@ use sealpost_protocol::wrapper::PrekeySecret;
 
 use super::judge::Pair;
 use super::scenario::World;
-use crate::simulations::world::key_log::open;
+use crate::tests::simulations::world::key_log::open;
 
 #[derive(Default)]
 pub(super) struct Wiretap {

@@ -16,8 +16,8 @@ use self::faults::Folder;
 use super::judge::Pair;
 use super::scenario::World;
 use super::{Mutation, RECOVERY_MS, run_in, world_of};
-use crate::simulations::world::clock::{DAY_MS, MINUTE_MS, START_MS};
-use crate::simulations::world::{History, Verdict};
+use crate::tests::simulations::world::clock::{DAY_MS, MINUTE_MS, START_MS};
+use crate::tests::simulations::world::{History, Verdict};
 
 const YEAR_MS: u64 = 365 * DAY_MS;
 
@@ -71,13 +71,13 @@ pub(super) struct Ledger {
 
 /// Runs the year of `seed`.
 #[must_use]
-pub fn run(seed: u64) -> History {
+pub(crate) fn run(seed: u64) -> History {
     run_in(world_of(seed), play)
 }
 
 /// Runs the year of `seed` and keeps its trace.
 #[must_use]
-pub fn run_logged(seed: u64) -> History {
+pub(crate) fn run_logged(seed: u64) -> History {
     let mut world = world_of(seed);
     world.is_logged = true;
     run_in(world, play)
@@ -85,7 +85,7 @@ pub fn run_logged(seed: u64) -> History {
 
 /// Runs the year of `seed` with devices that break one rule.
 #[must_use]
-pub fn run_mutated(seed: u64, mutation: Mutation) -> History {
+pub(crate) fn run_mutated(seed: u64, mutation: Mutation) -> History {
     let mut world = world_of(seed);
     world.mutation = Some(mutation);
     run_in(world, play)

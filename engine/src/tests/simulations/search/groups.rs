@@ -1,34 +1,17 @@
 //! `make sim`: simulated histories until the time is up.
 //!
-//! The simulations share the time by their weights. `--only` selects one of `delivery`, `relays`,
-//! `year`, `transfers` and `receipts`.
-//!
-//! `--seconds N` sets the duration and `--first N` the first seed. `--seed N` replays one history
-//! and prints its log. Progress is printed every ten seconds, and each simulation ends with its
-//! totals. A history that fails is reported with its seed.
+//! The simulations share the time by their weights. Progress is printed every ten seconds, and each
+//! simulation ends with its totals. A history that fails is reported with its seed.
 
 use std::collections::BTreeMap;
-use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, bail};
-use sealpost_tests::fixtures::terminal::say;
-use sealpost_tests::simulations::{History, delivery, receipt, relays, transfer};
+use super::{duration, first_seed, number, setting};
+use crate::tests::simulations::{History, delivery, receipt, relays, say, transfer};
 
 const PROGRESS: Duration = Duration::from_secs(10);
-
-fn main() -> ExitCode {
-    match simulate() {
-        Ok(0) => ExitCode::SUCCESS,
-        Ok(_) => ExitCode::FAILURE,
-        Err(error) => {
-            say(&format!("The simulation can't run: {error:#}"));
-            ExitCode::FAILURE
-        }
-    }
-}
 
 /// One kind of history.
 struct Simulation {
@@ -82,61 +65,28 @@ fn of_transfer(history: transfer::History) -> History {
     }
 }
 
-/// What the options ask for.
-struct Options {
-    seconds: u64,
-    first: u64,
-    single: Option<u64>,
-    only: Option<String>,
-}
-
-fn options() -> anyhow::Result<Options> {
-    let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs();
-    let mut options = Options {
-        seconds: 60,
-        // Other histories each time; the numbers are printed.
-        first: now << 20,
-        single: None,
-        only: None,
-    };
-    let mut words = std::env::args().skip(1);
-    while let Some(word) = words.next() {
-        let value = words.next().context("an option needs a value")?;
-        match word.as_str() {
-            "--seconds" => options.seconds = value.parse()?,
-            "--first" => options.first = value.parse()?,
-            "--seed" => options.single = Some(value.parse()?),
-            "--only" => options.only = Some(value),
-            _ => bail!("there is no option {word}"),
-        }
-    }
-    Ok(options)
-}
-
-/// Runs until the time is up; returns the number of histories that failed.
-fn simulate() -> anyhow::Result<u64> {
-    let options = options()?;
-    let is_chosen = |one: &&Simulation| options.only.as_ref().is_none_or(|only| only == one.name);
+#[test]
+#[ignore = "make sim"]
+fn no_history_has_a_violation() {
+    let only = setting("ONLY");
+    let is_chosen = |one: &&Simulation| only.as_ref().is_none_or(|only| only == one.name);
     let chosen: Vec<_> = SIMULATIONS.iter().filter(is_chosen).collect();
     let first = chosen
         .first()
-        .context("--only takes delivery, relays, year, transfers or receipts")?;
-    if let Some(seed) = options.single {
+        .expect("ONLY is delivery, relays, year, transfers or receipts");
+    if let Some(seed) = number("SEED") {
         let history = (first.run_logged)(seed);
-        for line in &history.log {
-            say(line);
-        }
-        say(&format!("seed {seed}: {:?}", history.violation));
-        return Ok(u64::from(history.violation.is_some()));
+        history.log.iter().for_each(|line| say(line));
+        return assert_eq!(history.violation, None);
     }
     let weights: u32 = chosen.iter().map(|one| one.weight).sum();
-    let share = Duration::from_secs(options.seconds) / weights;
+    let (share, first) = (duration() / weights, first_seed());
     let has_receipts = chosen.iter().any(|one| one.name == "receipts");
-    let failed = u64::from(has_receipts && !is_burst_cheap());
+    assert!(!has_receipts || is_burst_cheap());
     let searches = chosen
         .iter()
-        .map(|one| search(one, options.first, share * one.weight));
-    Ok(failed + searches.sum::<u64>())
+        .map(|one| search(one, first, share * one.weight));
+    assert_eq!(searches.sum::<u64>(), 0, "violations");
 }
 
 /// Whether receipts add at most a fifth to the pushes of a burst in a full group.

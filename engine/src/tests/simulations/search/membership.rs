@@ -1,97 +1,63 @@
 //! `make sim-membership`: runs the membership simulation and prints one line per scenario.
 //!
-//! `--seconds N` sets the duration, `--first N` the first seed, and `--only ID` selects a scenario.
-//! `--seed ID-N` replays one history and prints its log.
-//!
 //! Each line compares the engine's rule with the published one, and a history in which the engine's
 //! rule failed is reported with its seed. A goal for a failure rate is met only if the 95 %
 //! confidence interval lies below it. The run fails if the interval lies above the goal, or if an
 //! invariant is broken.
 
-use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, bail};
-use sealpost_tests::fixtures::terminal::say;
-use sealpost_tests::simulations::membership::{
-    Account, Fault, Rule, SCENARIOS, Scenario, Standing, run, run_told,
+use super::{duration, first_seed, setting};
+use crate::tests::simulations::membership::{
+    Account, Admission, Fault, Rule, SCENARIOS, Scenario, Standing, Traffic, run, run_told,
 };
+use crate::tests::simulations::say;
 
 /// The share of a scenario's time that the published rule gets: its rates are no small ones.
 const PUBLISHED_SHARE: u32 = 12;
 
-fn main() -> ExitCode {
-    match simulate() {
-        Ok(true) => ExitCode::SUCCESS,
-        Ok(false) => ExitCode::FAILURE,
-        Err(error) => {
-            say(&format!("The simulation can't run: {error:#}"));
-            ExitCode::FAILURE
-        }
+#[test]
+#[ignore = "make sim-membership"]
+fn no_goal_is_missed() {
+    let find = |id: &str| Scenario::find(id).expect("a scenario");
+    if let Some(seed) = setting("SEED") {
+        let (id, seed) = seed.rsplit_once('-').expect("a seed such as s4-17");
+        return assert!(tell(find(id), seed.parse().expect("a number")));
     }
-}
-
-/// What the options ask for.
-struct Options {
-    seconds: u64,
-    first: u64,
-    only: Option<&'static Scenario>,
-    single: Option<(&'static Scenario, u64)>,
-}
-
-fn options() -> anyhow::Result<Options> {
-    let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs();
-    let mut options = Options {
-        seconds: 60,
-        // Other histories each time; a seed that broke the rule is printed.
-        first: now << 20,
-        only: None,
-        single: None,
+    let chosen = match setting("ONLY") {
+        Some(id) => vec![find(&id)],
+        None => {
+            print_traffic();
+            SCENARIOS.iter().collect()
+        }
     };
-    let mut words = std::env::args().skip(1);
-    while let Some(word) = words.next() {
-        let value = words.next().context("an option needs a value")?;
-        match word.as_str() {
-            "--seconds" => options.seconds = value.parse()?,
-            "--first" => options.first = value.parse()?,
-            // A make variable that isn't set.
-            "--only" | "--seed" if value.is_empty() => {}
-            "--only" => options.only = Some(scenario(&value)?),
-            "--seed" => {
-                let (id, seed) = value
-                    .rsplit_once('-')
-                    .context("a seed is written id-number")?;
-                options.single = Some((scenario(id)?, seed.parse()?));
-            }
-            _ => bail!("there is no option {word}"),
-        }
-    }
-    Ok(options)
-}
-
-fn scenario(id: &str) -> anyhow::Result<&'static Scenario> {
-    Scenario::find(id).with_context(|| format!("there is no scenario {id}"))
-}
-
-/// Runs what is asked for; returns whether no goal was missed.
-fn simulate() -> anyhow::Result<bool> {
-    let options = options()?;
-    if let Some((scenario, seed)) = options.single {
-        return Ok(tell(scenario, seed));
-    }
-    let chosen = SCENARIOS.iter();
-    let chosen: Vec<_> = chosen
-        .filter(|scenario| options.only.is_none_or(|only| only.id == scenario.id))
-        .collect();
     let weights: u32 = chosen.iter().map(|scenario| scenario.weight).sum();
-    let budget = Duration::from_secs(options.seconds);
-    let mut is_none_missed = true;
+    let (first, mut is_none_missed) = (first_seed(), true);
     for scenario in chosen {
-        let time = budget * scenario.weight / weights;
-        is_none_missed &= compare(scenario, options.first, time);
+        is_none_missed &= compare(scenario, first, duration() * scenario.weight / weights);
     }
-    Ok(is_none_missed)
+    assert!(is_none_missed);
+}
+
+/// Prints what one admission to an idle group sends under both rules.
+fn print_traffic() {
+    let admissions = [
+        ("into 3", Admission::New(3)),
+        ("into 9", Admission::New(9)),
+        ("into 17", Admission::New(17)),
+        ("into 32", Admission::New(32)),
+        ("into 32, after 16 removals", Admission::Old),
+    ];
+    for (title, admission) in admissions {
+        let [engine, published] = [Rule::Product, Rule::Published].map(|rule| {
+            let Traffic { blobs, bytes } = Traffic::of(admission, rule);
+            format!("{blobs} blobs, {bytes} bytes")
+        });
+        say(&format!(
+            "admission {title}: {engine}; published rule: {published}"
+        ));
+    }
 }
 
 /// Runs one history under the engine's rule and prints it.

@@ -2,7 +2,7 @@
 //!
 //! Each call does one small thing, so that a fault can strike between any two.
 
-use sealpost_engine::core::transfer::{
+use crate::core::transfer::{
     Download, Failure, Fault, Holdings, Next, Plan, Retries, State, Task, Upload, Wait,
 };
 use sealpost_protocol::limit::CHUNK_BYTES;

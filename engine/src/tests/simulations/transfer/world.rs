@@ -1,8 +1,8 @@
 //! The schedule of one history, its faults and its verdict.
 
+use crate::core::transfer::{Failure, Holdings, Plan, State, UploadState};
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng as _, SeedableRng as _};
-use sealpost_engine::core::transfer::{Failure, Holdings, Plan, State, UploadState};
 use sealpost_protocol::extension::Rejection;
 
 use super::device::Device;

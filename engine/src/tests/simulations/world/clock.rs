@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::event::JoinRequestId;
-use sealpost_engine::core::step::{Push, PushId, SessionId};
+use crate::core::group::event::JoinRequestId;
+use crate::core::group::step::{Push, PushId, SessionId};
 
 use super::network::{Path, Report};
 use super::{Scenario, Verdict, World};

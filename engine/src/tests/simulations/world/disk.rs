@@ -3,15 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Deref, DerefMut};
 
-use rand_chacha::ChaCha8Rng;
-use sealpost_engine::core::conversation::Resendable;
-use sealpost_engine::core::device::{Device, Settings};
-use sealpost_engine::core::message::{AppMessageId, DeliveryState, MessageHandle, NewMessage};
-use sealpost_engine::core::rows::Rows;
-use sealpost_engine::core::run_marker::RunMarker;
-use sealpost_engine::core::step::{
+use crate::core::group::conversation::Resendable;
+use crate::core::group::device::{Device, Settings};
+use crate::core::group::message::{AppMessageId, DeliveryState, MessageHandle, NewMessage};
+use crate::core::group::sessions::run_marker::RunMarker;
+use crate::core::group::step::{
     Change, Lookup, LookupError, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, StoredContent,
 };
+use crate::core::group::tests::rows::Rows;
+use rand_chacha::ChaCha8Rng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, SigningPublic};
 use sealpost_protocol::message_id::MessageId;

@@ -1,6 +1,6 @@
 //! Every prekey that a device has ever stored, with which a simulation reads the traffic.
 
-use sealpost_engine::core::rows::Rows;
+use crate::core::group::tests::rows::Rows;
 use sealpost_protocol::envelope::{OpenedEnvelope, Received};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret, SigningPublic};
 use sealpost_protocol::wrapper::{Encapsulation, PrekeyId, PrekeySecret, Wrapper};

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use sealpost_engine::core::relay_list::RelayRole;
-use sealpost_engine::core::status::{ConnectFailure, Connection};
-use sealpost_engine::core::step::{Push, PushId, PushOutcome, SessionId};
+use crate::core::group::relays::relay_list::RelayRole;
+use crate::core::group::step::{Push, PushId, PushOutcome, SessionId};
+use crate::core::status::{ConnectFailure, Connection};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::limit::{PUSH_SESSION_MS, RECEIVE_IDLE_MS};

@@ -2,9 +2,9 @@
 
 use std::ops::{Deref, DerefMut};
 
+use crate::core::group::device::Device;
+use crate::core::status::Phase;
 use rand_chacha::ChaCha8Rng;
-use sealpost_engine::core::device::Device;
-use sealpost_engine::core::status::Phase;
 use sealpost_protocol::key::{DeviceKeys, NoiseSecret};
 
 use super::disk::Disk;

@@ -9,9 +9,9 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 
+use crate::core::group::relays::relay_list::Hosting;
+use crate::core::group::step::Push;
 use bytes::Bytes;
-use sealpost_engine::core::relay_list::Hosting;
-use sealpost_engine::core::step::Push;
 use sealpost_protocol::access::{DeliveryToken, TokenHash};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;

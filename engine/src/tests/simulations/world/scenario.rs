@@ -1,6 +1,6 @@
 //! The points at which a simulation adds its faults, mutations and judges to the world.
 
-use sealpost_engine::core::step::{Change, Effect, Push, Step};
+use crate::core::group::step::{Change, Effect, Push, Step};
 use sealpost_protocol::extension::Rejection;
 
 use super::network::Path;

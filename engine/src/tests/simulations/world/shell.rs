@@ -1,9 +1,9 @@
 //! What the group's actor does around the machine: it commits steps and runs their effects.
 
-use sealpost_engine::core::device::Device;
-use sealpost_engine::core::event::Event as DeviceEvent;
-use sealpost_engine::core::run_marker::RunMarker;
-use sealpost_engine::core::step::{Change, Effect, Push, Step};
+use crate::core::group::device::Device;
+use crate::core::group::event::Event as DeviceEvent;
+use crate::core::group::sessions::run_marker::RunMarker;
+use crate::core::group::step::{Change, Effect, Push, Step};
 
 use super::clock::Event;
 use super::network::Path;

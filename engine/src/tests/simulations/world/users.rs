@@ -1,7 +1,7 @@
 //! What users do in every scenario: they set up devices, pair them and write.
 
-use sealpost_engine::core::event::JoinRequestId;
-use sealpost_engine::core::message::AppMessageId;
+use crate::core::group::event::JoinRequestId;
+use crate::core::group::message::AppMessageId;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 
 use super::disk::Disk;

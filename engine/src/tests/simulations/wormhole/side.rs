@@ -2,11 +2,11 @@
 
 use std::collections::VecDeque;
 
-use rand_chacha::ChaCha8Rng;
-use sealpost_engine::core::wormhole::{
+use crate::core::wormhole::{
     Start, Wormhole, WormholeChange, WormholeEffect, WormholeMessage, WormholeRow,
     WormholeSnapshot, WormholeStep,
 };
+use rand_chacha::ChaCha8Rng;
 use sealpost_protocol::wormhole::{Application, WormholeKey};
 
 /// What outlives a process.

@@ -8,9 +8,9 @@ use serde_json::Value;
 use super::Row;
 use super::account::History;
 use super::side::{Crash, Side, Store};
-use crate::simulations::link::SeededRng;
+use crate::core::wormhole::WormholeEnd;
+use crate::tests::simulations::link::SeededRng;
 use rand_chacha::ChaCha8Rng;
-use sealpost_engine::core::wormhole::WormholeEnd;
 
 /// Steps of a history while things go wrong.
 const STEPS: u32 = 500;

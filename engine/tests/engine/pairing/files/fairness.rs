@@ -15,11 +15,11 @@ impl Member {
             modified_s: 0,
         };
         let listing = Listing::new(vec![entry]).unwrap();
-        let seed = TransferSeed::generate(&mut OsRng);
+        let seed = TransferSeed::generate(&mut system_rng());
         let sealer = ChunkSealer::new(&seed, listing.encode(), 1).unwrap();
         let offer = FileOffer::new(sealer.access().clone(), &listing, u64::MAX);
         let mut id = [0; 16];
-        OsRng.fill_bytes(&mut id);
+        system_rng().fill_bytes(&mut id);
         let mut attributes = Attributes::default();
         attributes.lifetime_s = self.device.engine.options().lifetime_s;
         let body = attributes.add_to(&offer.to_body(id, None));

@@ -1,6 +1,6 @@
 //! A device gets a transfer that the relay no longer has from other members.
 
-use sealpost_engine::core::conversation::Receipts;
+use sealpost_engine::group::Receipts;
 use sealpost_protocol::conversation::{FileNotice, FileNoticeKind, MessageRef};
 use sealpost_protocol::transfer::{OfferProof, UploadSecret};
 use tokio::sync::watch;
@@ -275,7 +275,7 @@ async fn a_request_needs_its_own_senders_proof_and_only_the_author_can_cancel() 
     notify(FileNoticeKind::Cancelled).await;
     let mut uploads = Vec::new();
     for (prover, first_chunk) in [(author, 0), (asker, u32::MAX), (asker, 0)] {
-        let secret = UploadSecret::generate(&mut OsRng);
+        let secret = UploadSecret::generate(&mut system_rng());
         uploads.push(relay_folder(&relay).join(hex::encode(secret.id().as_bytes()) + ".chunks"));
         let proof = OfferProof::new(access, &prover, &secret.id());
         notify(FileNoticeKind::Request {

@@ -1,6 +1,6 @@
 //! A content key is in no page of the database or its WAL once its purpose has ended.
 
-use sealpost_engine::core::conversation::Receipts;
+use sealpost_engine::group::Receipts;
 use sealpost_engine::keys::{GroupKeys, KeyItemName};
 use sealpost_protocol::conversation::Attributes;
 use sealpost_testkit::devices::text_body;

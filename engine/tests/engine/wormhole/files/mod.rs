@@ -4,10 +4,10 @@ mod rig;
 
 use std::time::Duration;
 
-use sealpost_engine::core::hand_over::{Contents, HandOverEnd, Parcel, Stage};
-use sealpost_engine::core::wormhole::{Start, WormholeEvent};
 use sealpost_engine::transfer::Destination;
 use sealpost_engine::transfer::by_code::{Exchange, FileFailure, FileStage};
+use sealpost_engine::wormhole::hand_over::{Contents, HandOverEnd, Parcel, Stage};
+use sealpost_engine::wormhole::{Start, WormholeEvent};
 use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_protocol::wormhole::files::{FileMessage, Offer};
 use sealpost_testkit::wait::within;

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use sealpost_engine::core::hand_over::HandOverEnd;
 use sealpost_engine::transfer::by_code::{Exchange, FileFailure, Payload, Server, Status};
 use sealpost_engine::transfer::{Destination, Item};
+use sealpost_engine::wormhole::hand_over::HandOverEnd;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_relay::{Options, Relay, SystemClock, WebConfig};

@@ -1,5 +1,5 @@
 //! Receipts, timers, renames and offers of a history, against members that don't follow the rules.
-//! `tests/src/simulations/receipt.rs` covers those that do.
+//! The receipt simulation covers those that do.
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::ControlMessage;

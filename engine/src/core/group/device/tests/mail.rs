@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use rand_core::{Rng};
+use rand_core::Rng;
 use sealpost_protocol::key::NoisePublic;
 
 use crate::core::group::step::{Effect, Push, PushOutcome};

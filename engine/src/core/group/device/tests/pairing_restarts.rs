@@ -399,7 +399,7 @@ fn join_request_is_sent_if_and_only_if_the_join_was_committed() {
         1,
         "it has asked"
     );
-    let is_pair = |(message, _): &(crate::core::step::OutboxMessage, Vec<u8>)| {
+    let is_pair = |(message, _): &(crate::core::group::step::OutboxMessage, Vec<u8>)| {
         message.kind == OutboxKind::Pair
     };
     assert!(!scene.rigs[JOINER].store.bodies.values().any(is_pair));

@@ -1,7 +1,7 @@
 //! Tests of the membership machine, one file per part of the rule.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, SigningPublic};
 use sealpost_protocol::manifest::{GroupId, Manifest, Member, SignedManifest};
 use sealpost_protocol::name::DeviceName;

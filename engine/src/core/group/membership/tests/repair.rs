@@ -1,6 +1,6 @@
 //! Which manifests of a repair count.
 
-use sealpost_protocol::internal::repair::Repair;
+use sealpost_protocol::repair::Repair;
 
 use super::*;
 use crate::core::group::membership::bound::DAY_MS;

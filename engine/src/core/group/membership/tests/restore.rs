@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use proptest::collection::vec;
 use proptest::prelude::{ProptestConfig, any, proptest};
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::manifest::SignedManifest;
 

@@ -1,5 +1,5 @@
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng as _};
+use rand_core::SeedableRng as _;
 
 use super::*;
 use crate::core::group::members::Members;

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use rand_core::{CryptoRng};
+use rand_core::CryptoRng;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::frame::Refusal;

@@ -12,7 +12,7 @@ use crate::core::status::Connection;
 /// One relay, as the code that dials and pushes needs to know it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct RelayRoute {
+pub(crate) struct RelayRoute {
     /// The key that identifies the relay.
     pub key: NoisePublic,
     /// Where to dial it, if that is known.
@@ -56,7 +56,7 @@ impl RelayRoute {
 /// What a relay may be used for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum RelayRole {
+pub(crate) enum RelayRole {
     /// The relay carries everything.
     Active,
     /// The relay is for members that don't answer elsewhere.

@@ -1,6 +1,6 @@
 //! Builds blobs for a test device in the name of any author.
 
-use rand_core::{Rng as _};
+use rand_core::Rng as _;
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::wrapper::Wrapping;

@@ -1,7 +1,7 @@
 //! A test device with a minimal shell, which commits each step and returns its effects.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{SeedableRng};
+use rand_core::SeedableRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{DeviceSecrets, NoisePublic};
 use sealpost_protocol::name::DeviceName;

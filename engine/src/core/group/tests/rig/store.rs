@@ -8,8 +8,8 @@ use sealpost_protocol::name::DeviceName;
 
 use crate::core::group::conversation::Resendable;
 use crate::core::group::message::{AppMessageId, DeliveryState};
-use crate::core::group::rows::Rows;
 use crate::core::group::step::{Change, Lookup, LookupError, StoredContent};
+use crate::core::group::tests::rows::Rows;
 
 /// Everything that survives a crash.
 #[derive(Clone, Debug)]

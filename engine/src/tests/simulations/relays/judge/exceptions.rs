@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
-use sealpost_engine::core::message::DeliveryState;
+use crate::core::group::issue::{DeliveryIssue, SendFailure};
+use crate::core::group::message::DeliveryState;
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 
 use super::{Pair, Text, number_of};
-use crate::simulations::relays::scenario::{Ending, World};
+use crate::tests::simulations::relays::scenario::{Ending, World};
 
 impl World {
     pub(super) fn is_owed(&self, text: &Text, to: usize) -> bool {
@@ -39,7 +39,7 @@ impl World {
     }
 
     /// Ends the promise for the texts that a restored device wrote or showed after its backup.
-    pub(in crate::simulations::relays) fn excuse_restore(&mut self, node: usize) {
+    pub(in crate::tests::simulations::relays) fn excuse_restore(&mut self, node: usize) {
         let account = &mut self.scenario.account;
         account.restored.insert(node);
         let kept: BTreeSet<u128> = self.nodes[node].disk.rows.values().map(number_of).collect();

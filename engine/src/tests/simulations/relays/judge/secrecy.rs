@@ -7,26 +7,26 @@
 //!
 //! What should be erased is derived from the traffic, not from the device's own state.
 
-use sealpost_engine::Protection;
-use sealpost_engine::core::prekeys::Exchange;
-use sealpost_engine::core::rows::Rows;
-use sealpost_engine::core::status::Phase;
+use crate::Protection;
+use crate::core::group::prekeys::Exchange;
+use crate::core::group::tests::rows::Rows;
+use crate::core::status::Phase;
 
 use super::Pair;
-use crate::simulations::relays::scenario::World;
-use crate::simulations::relays::wiretap::Recorded;
-use crate::simulations::world::Verdict;
-use crate::simulations::world::key_log::open;
+use crate::tests::simulations::relays::scenario::World;
+use crate::tests::simulations::relays::wiretap::Recorded;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::key_log::open;
 
 /// A copy of a device's store.
-pub(in crate::simulations::relays) struct Theft {
+pub(in crate::tests::simulations::relays) struct Theft {
     node: usize,
     rows: Rows,
 }
 
 impl World {
     /// Copies every device's store, and checks that none has a secret that it should have erased.
-    pub(in crate::simulations::relays) fn steal_stores(&mut self) -> Verdict<Vec<Theft>> {
+    pub(in crate::tests::simulations::relays) fn steal_stores(&mut self) -> Verdict<Vec<Theft>> {
         self.note(|_| "* the stores are stolen".to_owned());
         let mut thefts = Vec::new();
         for node in 0..self.nodes.len() {
@@ -93,7 +93,7 @@ impl World {
     }
 
     /// Checks that the stores open none of the texts from the place `first` on.
-    pub(in crate::simulations::relays) fn judge_healing(
+    pub(in crate::tests::simulations::relays) fn judge_healing(
         &self,
         thefts: &[Theft],
         first: usize,
@@ -106,7 +106,7 @@ impl World {
     }
 
     /// Checks that the stores open none of the wrappers before the place `end`.
-    pub(in crate::simulations::relays) fn judge_window(
+    pub(in crate::tests::simulations::relays) fn judge_window(
         &self,
         thefts: &[Theft],
         end: usize,
@@ -119,7 +119,7 @@ impl World {
     }
 
     /// Checks that a member within reach is shown as protected exactly if both are up to date.
-    pub(in crate::simulations::relays) fn judge_protection(&self) -> Verdict {
+    pub(in crate::tests::simulations::relays) fn judge_protection(&self) -> Verdict {
         for pair @ (from, to) in self.pairs() {
             let mut all = self.nodes[from].device.protection(self.clock_ms(from));
             if let Some(shown) = all.remove(&self.nodes[to].keys.signing.member_id())

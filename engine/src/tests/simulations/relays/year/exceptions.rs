@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::iter::successors;
 
-use sealpost_engine::core::contact::MemberIssue;
+use crate::core::group::contact::MemberIssue;
 
-use crate::simulations::relays::judge::Pair;
-use crate::simulations::relays::scenario::World;
+use crate::tests::simulations::relays::judge::Pair;
+use crate::tests::simulations::relays::scenario::World;
 
 impl World {
     /// Why nothing is promised to these two members, if so.

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
-use crate::simulations::relays::scenario::World;
-use crate::simulations::world::Verdict;
-use crate::simulations::world::clock::{DAY_MS, MINUTE_MS, START_MS};
-use crate::simulations::world::disk::Disk;
-use crate::simulations::world::network::Reach;
+use crate::tests::simulations::relays::scenario::World;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::clock::{DAY_MS, MINUTE_MS, START_MS};
+use crate::tests::simulations::world::disk::Disk;
+use crate::tests::simulations::world::network::Reach;
 
 /// On both sides of the life of a copy and of the replay window.
 const CLOCK_ERRORS_MS: [u64; 5] = [

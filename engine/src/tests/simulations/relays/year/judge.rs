@@ -10,14 +10,14 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::message::DeliveryState;
-use sealpost_engine::core::relay_list::ListedState;
-use sealpost_engine::core::step::{Change, Push};
+use crate::core::group::message::DeliveryState;
+use crate::core::group::relays::relay_list::ListedState;
+use crate::core::group::step::{Change, Push};
 
-use crate::simulations::relays::judge::{Pair, number_of};
-use crate::simulations::relays::scenario::{Node, World};
-use crate::simulations::world::Verdict;
-use crate::simulations::world::clock::DAY_MS;
+use crate::tests::simulations::relays::judge::{Pair, number_of};
+use crate::tests::simulations::relays::scenario::{Node, World};
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::clock::DAY_MS;
 
 /// For how many days an idle group is watched. Whatever is repeated with a backoff shows on each.
 const IDLE_DAYS: usize = 6;
@@ -26,13 +26,17 @@ const IDLE_DAYS: usize = 6;
 const RENEWAL_DAYS_MAX: usize = 2;
 
 impl World {
-    pub(in crate::simulations::relays) fn record_shown(&mut self, node: usize, change: &Change) {
+    pub(in crate::tests::simulations::relays) fn record_shown(
+        &mut self,
+        node: usize,
+        change: &Change,
+    ) {
         if let Change::MessageStored(row) = change {
             self.ledger.shown.insert((node, number_of(row)));
         }
     }
 
-    pub(in crate::simulations::relays) fn judge_sealing(
+    pub(in crate::tests::simulations::relays) fn judge_sealing(
         &mut self,
         pair @ (_, to): Pair,
         pushes: &[Push],

@@ -3,12 +3,12 @@
 //! Admissions and removals that contradict each other are left to the membership simulation. Here a
 //! dismissed device admits and removes nobody, and whoever dismisses a device knows its guests.
 
-use sealpost_engine::core::conversation::Receipts;
-use sealpost_engine::core::relay_list::AddedServers;
+use crate::core::group::conversation::Receipts;
+use crate::core::group::relays::relay_list::AddedServers;
 
-use crate::simulations::relays::scenario::World;
-use crate::simulations::world::Verdict;
-use crate::simulations::world::clock::MINUTE_MS;
+use crate::tests::simulations::relays::scenario::World;
+use crate::tests::simulations::world::Verdict;
+use crate::tests::simulations::world::clock::MINUTE_MS;
 
 const MEMBERS_MIN: usize = 2;
 const MEMBERS_MAX: usize = 4;

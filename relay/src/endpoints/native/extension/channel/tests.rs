@@ -7,11 +7,11 @@ use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::version::Prefix;
 use tokio::io::{AsyncWriteExt as _, duplex};
 
-use crate::os::system_rng;
 use super::*;
 use crate::config::FilesConfig;
 use crate::files::Buffer;
 use crate::os::clock::SystemClock;
+use crate::os::system_rng;
 
 const SECOND: Duration = Duration::from_secs(1);
 const IDLE: Duration = Duration::from_secs(75);
@@ -44,7 +44,8 @@ impl Rig {
     fn halves(&self) -> (Incoming<'_>, Outgoing<'_>) {
         let key = NoiseSecret::generate(&mut system_rng());
         let (_, hello) = push_start(Prefix::Extension, &key.public(), &mut system_rng()).unwrap();
-        let expect = ExpectPushHello::with_prefix(Prefix::Extension, &key, &mut system_rng()).unwrap();
+        let expect =
+            ExpectPushHello::with_prefix(Prefix::Extension, &key, &mut system_rng()).unwrap();
         let (channel, _) = expect.handle_hello(&hello[2..]).unwrap();
         let (sealer, opener) = channel.split();
         let (stream, files, idle) = (&self.socket, &*self.files, IDLE);

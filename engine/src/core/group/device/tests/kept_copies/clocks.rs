@@ -65,7 +65,7 @@ fn named(network: &Network) -> [Option<i64>; 2] {
     [0, 1].map(
         |index| match network.rigs[index].device.member_issues().pop_first()?.1 {
             MemberIssue::ClockDiffers { by_ms } => Some((by_ms + day_ms / 2).div_euclid(day_ms)),
-            MemberIssue::Silent { .. } | MemberIssue::ReportedRemoved { .. } => None,
+            _ => None,
         },
     )
 }
