@@ -49,7 +49,8 @@ impl LinkStore {
             key_store,
             clock: Arc::clone(&self.context.setup.clock),
         })
-        .await?;
+        .await
+        .map_err(Error::of_links)?;
         let (mut events, context) = (links.subscribe(), Arc::clone(&self.context));
         self.context.tasks.spawn(async move {
             while idle(events.next()).await.is_some() {

@@ -300,7 +300,9 @@ impl Phones {
         let mut opened = self.make_links(&profile).await;
         if matches!(&opened, Err(error) if error.code == ErrorCode::PhonesLost) {
             let directory = profile.directory().to_owned();
-            blocking(move || Links::retire(&directory)).await??;
+            blocking(move || Links::retire(&directory))
+                .await?
+                .map_err(Error::of_links)?;
             opened = self.make_links(&profile).await;
         }
         self.context.changed();

@@ -297,7 +297,6 @@ pub struct TrayDevices {
 
 /// A device in the tray's submenus for sending.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TrayAddressee {
     /// Its group.
     pub group: String,

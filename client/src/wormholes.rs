@@ -140,7 +140,8 @@ impl WormholeStore {
             key_store,
             clock: Arc::clone(&self.context.setup.clock),
         })
-        .await?;
+        .await
+        .map_err(Error::of_wormholes)?;
         let (mut events, context) = (wormholes.subscribe(), Arc::clone(&self.context));
         tokio::spawn(async move {
             while events.next().await.is_some() {

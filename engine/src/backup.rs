@@ -36,7 +36,6 @@ pub use self::make::{BackupWriter, Contents, MissingTransfer, Written};
 pub(crate) use self::place::{Place, Unfinished};
 pub(crate) use self::restore::restore_plaintext;
 pub use self::restore::{Restored, clear_unfinished, restore, restore_stream};
-pub(crate) use self::seal::FORMAT;
 pub use self::seal::HEAD_BYTES;
 pub use crate::profile::settings::{ShellSettings, portable_settings};
 

@@ -8,7 +8,7 @@ pub(crate) mod handle;
 mod notices;
 pub(crate) mod store;
 
-pub use self::actor::open::{OpenError, OpenOptions};
+pub use self::actor::open::OpenOptions;
 pub use self::handle::backlog::MemberBacklog;
 pub use self::handle::{Engine, EngineBuilder, LeavingWarning, Versions, versions};
 pub use crate::actor::BoxFuture;
@@ -36,3 +36,4 @@ pub use crate::core::group::relays::relay_list::{
 pub use crate::core::group::sessions::catch_up::InboxState;
 pub use crate::core::group::step::MembershipNote;
 pub use crate::core::timing::{BACKOFF_MAX_MS, LEAVING_WARNING_MS, PAIRING_WINDOW_MS};
+pub use crate::db::OpenError;

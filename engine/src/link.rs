@@ -18,7 +18,7 @@ mod links;
 mod store;
 mod transport;
 
-pub use error::{LinksError, LinksOpenError};
+pub use error::LinksError;
 pub use event::{LinksEvent, LinksEvents};
 pub use http::HttpTransport;
 pub use info::{

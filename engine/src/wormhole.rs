@@ -28,7 +28,7 @@ pub use crate::core::wormhole::machine::SendError;
 pub use crate::core::wormhole::timing::CODE_LIFE_MS;
 pub use crate::core::wormhole::{Start, WormholeEnd, WormholeEvent, WormholeTrouble};
 pub use course::Standing;
-pub use error::{WormholesError, WormholesOpenError};
+pub use error::WormholesError;
 pub use event::{WormholesEvent, WormholesEvents};
 pub use info::{WormholeArrived, WormholeInfo, WormholeState, WormholesTrouble};
 pub(crate) use meeting::nap;

@@ -74,7 +74,6 @@ impl AccessToken {
 
 /// The reason why [`AccessToken::parse`] failed.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum AccessTokenError {
     /// The text doesn't contain the prefix `spa1_`.
     #[error("an access token begins with spa1_")]

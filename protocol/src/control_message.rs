@@ -24,7 +24,6 @@ use crate::wrapper::{Encapsulation, Prekey, PrekeyStatus, WirePrekeyStatus};
 
 /// A message that the receiving device processes without showing it in the conversation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ControlMessage {
     /// Sent by the inviting device to reject a join request.
     JoinRefusal(JoinRefusal),
@@ -157,7 +156,6 @@ fn invitation_id(secret: &PairingSecret) -> [u8; HASH_BYTES] {
 
 /// Why a request to join is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RefusalReason {
     /// The invitation expired or was closed.
     Closed,
@@ -247,7 +245,6 @@ impl DeviceInfo {
 /// A member's own statement of its name, Noise key and capabilities. The member signs the enclosing
 /// envelope, so this overrides its entry in a manifest, which another member may have issued.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MemberAnnouncement {
     /// The protocol features that the member supports.
     pub capabilities: Capabilities,
@@ -280,7 +277,6 @@ impl MemberAnnouncement {
 
 /// The protocol features that a member supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Capabilities {
     /// The feature flags, such as [`Self::DELIVERY_TOKENS`]. Unknown bits are ignored.
     pub features: u64,

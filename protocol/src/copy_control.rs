@@ -12,7 +12,6 @@ const KIND_ANSWER: u32 = 2;
 
 /// A query or its answer. Each lists at most [`QUERY_SEQUENCES_MAX`] sequence numbers in total.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum CopyControl {
     /// Asks about copies that the relay which carries this message has stored ahead of it. A
     /// sender that uses prekeys adds its status.

@@ -15,7 +15,6 @@ use crate::transfer::{PayloadKey, ReleaseToken, TransferId, UploadSecret};
 
 /// A request from a device to a relay in an extension session.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Request {
     /// Asks for the relay's [`RelayInfo`].
     Info {
@@ -109,7 +108,6 @@ redacted_debug!(Request);
 
 /// Envelopes for one recipient, none of which may overtake an earlier one.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Batch {
     /// The recipient's public key, which identifies its inbox.
     pub recipient: NoisePublic,
@@ -138,7 +136,6 @@ impl Batch {
 
 /// A relay's answer to one [`Request`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Response {
     /// The request succeeded and its changes are durable.
     Done,
@@ -202,7 +199,6 @@ impl RelayInfo {
 
 /// Why a relay rejects a request. It is more specific than a [`Refusal`].
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Rejection {
     /// The request can't be decoded, or its proof is wrong.
     #[error("the request is malformed")]

@@ -42,7 +42,7 @@ opaque_bytes!(ManifestHash, HASH_BYTES);
 impl GroupId {
     /// Generates a random id for a new group.
     #[must_use]
-    pub fn generate(rng: &mut (impl rand_core::Rng + rand_core::CryptoRng)) -> Self {
+    pub fn generate(rng: &mut impl rand_core::CryptoRng) -> Self {
         let mut id = [0; HASH_BYTES];
         rng.fill_bytes(&mut id);
         Self(id)

@@ -29,7 +29,6 @@ pub struct RelayStatement {
 
 /// A relay that runs in a member's app.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HostedRelay {
     /// The relay's key.
     pub key: NoisePublic,
@@ -45,7 +44,6 @@ pub struct HostedRelay {
 
 /// An address at which a host says that its relay listens.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HostAddress {
     /// The address.
     pub address: RelayAddress,
@@ -165,7 +163,6 @@ impl HostedRelay {
 
 /// A member's latest decision about a server.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ServerChoice {
     /// The server.
     pub address: RelayAddress,
@@ -192,7 +189,6 @@ impl ServerChoice {
 
 /// How a group uses a server. Between choices of one version, the greater state wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum ServerState {
     /// The server is only a fallback.
     Retired,

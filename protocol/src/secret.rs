@@ -8,7 +8,7 @@ macro_rules! secret_bytes {
         impl $name {
             /// Draws a new secret.
             #[must_use]
-            pub fn generate(rng: &mut (impl ::rand_core::Rng + ::rand_core::CryptoRng)) -> Self {
+            pub fn generate(rng: &mut impl ::rand_core::CryptoRng) -> Self {
                 let mut secret = Self([0; $crate::limit::KEY_BYTES]);
                 rng.fill_bytes(&mut secret.0);
                 secret

@@ -29,7 +29,6 @@ pub const PREFIX_ACCEPTED: u8 = 0x01;
 
 /// A variant of the transport. It decides the prefix and four refusal codes, and nothing else.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Dialect {
     /// Sealpost's own transport.
     #[default]
@@ -51,7 +50,6 @@ impl Dialect {
 
 /// The first bytes of a connection. They select the kind of session and are its Noise prologue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Prefix {
     /// A Push Session or a Receive Session, depending on the port.
     Transport(Dialect),

@@ -27,7 +27,6 @@ const PUBLIC_KEY_BYTES: usize = 65;
 
 /// A POST request to a push service or an ntfy server.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Post {
     /// Where it goes.
     pub url: PostUrl,

@@ -287,7 +287,6 @@ impl<'a> Wrapper<'a> {
 
 /// The reason why a wrapper couldn't be made or opened.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum WrapperError {
     /// The wrapper wouldn't fit in a frame.
     #[error("an envelope is too large to be wrapped")]

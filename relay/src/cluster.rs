@@ -59,7 +59,6 @@ redacted_debug!(Cluster(..));
 
 /// Why a relay doesn't start in a cluster.
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ClusterError {
     /// A startup error that isn't specific to clusters, such as a port in use.
     #[error("{0}")]

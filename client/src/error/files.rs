@@ -60,7 +60,6 @@ impl From<SaveFault> for Error {
             SaveCause::NoInodes => not_saved("noInodes"),
             SaveCause::TooLarge => not_saved("tooLargeForDrive"),
             SaveCause::System(words) => not_saved("refused").with_system(words),
-            _ => E::FileNotSaved.into(),
         };
         error.with_path(fault.path)
     }
@@ -124,7 +123,6 @@ impl From<FileFailure> for Error {
                 .because("tooLarge")
                 .with_number("max", limit::TRANSFER_ENTRIES_MAX)
                 .with_number("maxGib", limit::TRANSFER_BYTES_MAX >> 30),
-            _ => E::CodeUnusable.into(),
         }
     }
 }

@@ -1,28 +1,38 @@
 //! Errors of links, typed codes and wormholes.
 
+use sealpost_engine::OpenError;
 use sealpost_engine::StorageFault;
-use sealpost_engine::link::{LinkEnd, LinkTrouble, LinksError, LinksOpenError, RelayUrlError};
+use sealpost_engine::link::{LinkEnd, LinkTrouble, LinksError, RelayUrlError};
 use sealpost_engine::transfer::by_code::Status;
 use sealpost_engine::wormhole::hand_over::HandOverEnd;
-use sealpost_engine::wormhole::{
-    WormholeTrouble, WormholesError, WormholesOpenError, WormholesTrouble,
-};
+use sealpost_engine::wormhole::{WormholeTrouble, WormholesError, WormholesTrouble};
 use sealpost_protocol::link::code::CodeError as LinkCodeError;
 use sealpost_protocol::wormhole::code::CodeError;
 use sealpost_protocol::wormhole::uri::UriError;
 
 use super::{Error, ErrorCode as E};
 
-impl From<LinksOpenError> for Error {
-    fn from(error: LinksOpenError) -> Self {
+impl Error {
+    /// Describes why the store of the links can't be opened.
+    pub(crate) fn of_links(error: OpenError) -> Self {
         match error {
-            LinksOpenError::KeyStore(error) => error.into(),
-            LinksOpenError::KeyMissing => E::PhonesLost.of_kind("keyMissing"),
-            LinksOpenError::Storage(StorageFault::Damaged) => E::PhonesLost.of_kind("damaged"),
-            LinksOpenError::Storage(fault) => E::PhonesUnusable.of_kind(fault.code()),
-            LinksOpenError::StoreTooNew { .. } => E::PhonesUnusable
+            OpenError::KeyStore(error) => error.into(),
+            OpenError::KeysMissing => E::PhonesLost.of_kind("keyMissing"),
+            OpenError::Storage(StorageFault::Damaged) => E::PhonesLost.of_kind("damaged"),
+            OpenError::Storage(fault) => E::PhonesUnusable.of_kind(fault.code()),
+            OpenError::StoreTooNew { .. } => E::PhonesUnusable
                 .because("storeTooNew")
                 .with_word("kind", "tooNew"),
+        }
+    }
+
+    /// Describes why the store of the lasting wormholes can't be opened.
+    pub(crate) fn of_wormholes(error: OpenError) -> Self {
+        match error {
+            OpenError::KeyStore(error) => error.into(),
+            OpenError::Storage(fault) => wormholes_storage(fault),
+            OpenError::KeysMissing => E::WormholeProblem.because("keyMissing"),
+            OpenError::StoreTooNew { .. } => E::WormholeProblem.because("storeTooNew"),
         }
     }
 }
@@ -148,17 +158,6 @@ impl From<HandOverEnd> for Error {
 
 fn wormholes_storage(fault: StorageFault) -> Error {
     E::WormholeProblem.because(fault.code()).within("storage")
-}
-
-impl From<WormholesOpenError> for Error {
-    fn from(error: WormholesOpenError) -> Self {
-        match error {
-            WormholesOpenError::KeyStore(error) => error.into(),
-            WormholesOpenError::Storage(fault) => wormholes_storage(fault),
-            WormholesOpenError::KeyMissing => E::WormholeProblem.because("keyMissing"),
-            WormholesOpenError::StoreTooNew { .. } => E::WormholeProblem.because("storeTooNew"),
-        }
-    }
 }
 
 impl From<WormholesError> for Error {

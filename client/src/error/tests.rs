@@ -9,16 +9,14 @@ use sealpost_engine::core::status::{ConnectFailure, Status};
 use sealpost_engine::group::{ConversationError, OpenError, RelayListError};
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_engine::link::{
-    LinkEnd, LinkFailure, LinkTrouble, LinksError, LinksOpenError, PairingFailure, RelayUrlError,
+    LinkEnd, LinkFailure, LinkTrouble, LinksError, PairingFailure, RelayUrlError,
 };
 use sealpost_engine::net::PathFault;
 use sealpost_engine::profile::{NotWritable, ProfileError};
 use sealpost_engine::transfer::by_code::FileFailure;
 use sealpost_engine::transfer::{Failure, SourceError, TransferError};
 use sealpost_engine::wormhole::hand_over::HandOverEnd;
-use sealpost_engine::wormhole::{
-    WormholeTrouble, WormholesError, WormholesOpenError, WormholesTrouble,
-};
+use sealpost_engine::wormhole::{WormholeTrouble, WormholesError, WormholesTrouble};
 use sealpost_engine::{EngineError, StorageFault};
 use sealpost_protocol::address::AddressError;
 use sealpost_protocol::invitation::InvitationError;
@@ -364,14 +362,14 @@ fn errors_of_short_codes() {
 #[test]
 fn errors_of_links() {
     use LinkEnd::Pairing;
-    use {LinkCodeError as C, LinkTrouble as T, LinksError as E, LinksOpenError as O};
+    use {LinkCodeError as C, LinkTrouble as T, LinksError as E, OpenError as O};
     use {PairingFailure as P, StorageFault as S};
     assert_converted! {
-        O::KeyStore(KeyStoreError::WrongPassphrase) => "passphrase-wrong",
-        O::KeyMissing => "phones-lost/keyMissing kind=keyMissing",
-        O::Storage(S::Damaged) => "phones-lost/damaged kind=damaged",
-        O::Storage(S::InUse) => "phones-unusable/inUse kind=inUse",
-        O::StoreTooNew { found: 2, known: 1 } => "phones-unusable/storeTooNew kind=tooNew",
+        Error::of_links(O::KeyStore(KeyStoreError::WrongPassphrase)) => "passphrase-wrong",
+        Error::of_links(O::KeysMissing) => "phones-lost/keyMissing kind=keyMissing",
+        Error::of_links(O::Storage(S::Damaged)) => "phones-lost/damaged kind=damaged",
+        Error::of_links(O::Storage(S::InUse)) => "phones-unusable/inUse kind=inUse",
+        Error::of_links(O::StoreTooNew { found: 2, known: 1 }) => "phones-unusable/storeTooNew kind=tooNew",
         E::Storage(S::Damaged) => "phones-unusable/damaged kind=damaged",
         E::Closed => "closed",
         E::UnknownLink => "phone-unknown/unknownLink",
@@ -419,12 +417,12 @@ fn errors_of_links() {
 #[test]
 fn errors_of_lasting_wormholes() {
     use WormholesTrouble::{self as T, Relay};
-    use {StorageFault as S, WormholeTrouble as R, WormholesError as E, WormholesOpenError as O};
+    use {OpenError as O, StorageFault as S, WormholeTrouble as R, WormholesError as E};
     assert_converted! {
-        O::KeyStore(KeyStoreError::WrongPassphrase) => "passphrase-wrong",
-        O::KeyMissing => "wormhole-problem/keyMissing",
-        O::Storage(S::InUse) => "wormhole-problem/storage.inUse",
-        O::StoreTooNew { found: 2, known: 1 } => "wormhole-problem/storeTooNew",
+        Error::of_wormholes(O::KeyStore(KeyStoreError::WrongPassphrase)) => "passphrase-wrong",
+        Error::of_wormholes(O::KeysMissing) => "wormhole-problem/keyMissing",
+        Error::of_wormholes(O::Storage(S::InUse)) => "wormhole-problem/storage.inUse",
+        Error::of_wormholes(O::StoreTooNew { found: 2, known: 1 }) => "wormhole-problem/storeTooNew",
         E::Storage(S::Full) => "wormhole-problem/storage.full",
         E::Closed => "closed",
         E::Unknown => "wormhole-problem/unknown",

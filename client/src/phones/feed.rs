@@ -495,7 +495,6 @@ impl Phones {
                     None => Some(()),
                 }
             }
-            _ => Some(()),
         }
     }
 

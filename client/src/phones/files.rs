@@ -255,7 +255,6 @@ async fn serve(transfers: &Transfers, position: u64, request: ChunkRequest) -> C
             fetching.map(|()| ChunkAnswer::Fetching)
         }
         ChunkRequest::Get(index) => get(transfers, position, index).await,
-        _ => Ok(ChunkAnswer::Invalid),
     };
     answer.unwrap_or_else(|error| match error {
         TransferError::Unknown => ChunkAnswer::Unknown,

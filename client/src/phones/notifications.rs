@@ -136,7 +136,6 @@ impl Phones {
             }
             NotificationRequest::TestPush if asked.has_room => notifier.request_test(),
             NotificationRequest::TestPush => return None,
-            _ => {}
         }
         Some(())
     }

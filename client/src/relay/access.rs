@@ -31,8 +31,8 @@ impl EmbeddedRelay {
     /// Adds the owner's token to the store and applies the mode, before the relay starts.
     pub(super) async fn prepare_access(&self, key: &NoiseSecret) -> Result<(), Error> {
         let token = AccessToken::of_owner(key);
-        let mut quota = Quota::default();
-        (quota.devices, quota.bytes) = (OWNER_DEVICES, u64::MAX);
+        let (devices, bytes) = (OWNER_DEVICES, u64::MAX);
+        let quota = Quota { devices, bytes };
         self.operate(move |operator, _, now_ms| {
             let add = || operator.add_token(OWNER, &token, quota, now_ms);
             // The store may be one that ran under another key.
@@ -165,8 +165,10 @@ fn keep_unknown_devices(operator: &Operator, name: &str, now_ms: u64) -> Result<
     let numbered = (2..=taken.len() + 1).map(|number| format!("{name} {number}"));
     let mut names = std::iter::once(name.to_owned()).chain(numbered);
     let name = names.find(|name| !taken.contains(name)).unwrap_or_default();
-    let mut quota = Quota::default();
-    quota.devices = u32::try_from(keys.len()).unwrap_or(u32::MAX);
+    let quota = Quota {
+        devices: u32::try_from(keys.len()).unwrap_or(u32::MAX),
+        ..Quota::default()
+    };
     operator.add_token(
         &name,
         &AccessToken::generate(&mut system_rng()),

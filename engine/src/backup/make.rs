@@ -52,7 +52,6 @@ pub struct Written {
 
 /// A message whose files aren't on this device, have changed or were cancelled.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct MissingTransfer {
     /// The group's index in [`Contents::groups`].
     pub group: usize,

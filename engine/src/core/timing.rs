@@ -77,9 +77,6 @@ pub(crate) const HELD_ISSUE_INTERVAL_MS: u64 = 60_000;
 /// How many versions [`HELD_ISSUE_INTERVAL_MS`] is tracked for. Further versions raise no issue.
 pub(crate) const HELD_ISSUE_VERSIONS_MAX: usize = 16;
 
-/// How many received blobs may await processing before the shell stops reading from the relay.
-pub(crate) const INBOX_WAITING_MAX: usize = 256;
-
 /// How long a pairing window stays open. The front end that shows the code (the app or the command
 /// line) closes it after this time; the state machine never does.
 pub const PAIRING_WINDOW_MS: u64 = 600_000;

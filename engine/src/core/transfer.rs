@@ -54,7 +54,6 @@ pub enum State {
 
 /// What a transfer waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Wait {
     /// The relay can't be reached.
     Relay,

@@ -434,22 +434,6 @@ impl Engine {
         self.read_messages(move |store| store.message(&id)).await
     }
 
-    /// Returns up to `before` messages before `position` and up to `after` starting at it, oldest
-    /// first. Use it to show a search hit in context.
-    ///
-    /// # Errors
-    ///
-    /// [`EngineError::Storage`] or [`EngineError::Closed`].
-    pub async fn messages_around(
-        &self,
-        position: u64,
-        before: usize,
-        after: usize,
-    ) -> Result<Vec<StoredMessage>, EngineError> {
-        self.read_messages(move |store| store.messages_around(position, before, after))
-            .await
-    }
-
     /// Reads stored messages, and marks the deliveries whose push is in flight.
     async fn read_messages<M: Send + 'static>(
         &self,

@@ -72,7 +72,6 @@ pub(super) struct Actor {
     /// Those that are being paired. A link that a pairing made has the same name.
     pairings: BTreeMap<LinkName, PairingEntry>,
     erasing: Vec<Erasing>,
-    is_watching: bool,
     /// While it lasts after a failure of the store, no machine is rebuilt.
     backoff: Backoff,
     jumps: ClockJumps,
@@ -208,7 +207,6 @@ impl Actor {
                 self.take_watch(watch, WatchEvent::Closed(WatchClose::Other));
             }
             LinkInput::Here(transport) => self.set_here(transport),
-            LinkInput::Watching(is_watching) => self.set_watching(is_watching),
         }
     }
 
@@ -331,16 +329,6 @@ impl Actor {
             self.feed_pairing(&name, LinkPairing::handle_online);
         }
         self.hurry_erasing(|erasing| is_meant(erasing.relay.as_deref()));
-    }
-
-    fn set_watching(&mut self, is_watching: bool) {
-        self.is_watching = is_watching;
-        let now_ms = self.now_ms;
-        for name in self.names_where(|_| true) {
-            self.feed_link(&name, |link| {
-                link.set_visible(is_watching, now_ms, &mut system_rng())
-            });
-        }
     }
 
     fn fire_timers(&mut self) {

@@ -4,55 +4,6 @@ use sealpost_protocol::link::code::CodeError;
 
 use crate::core::discovery::relay_url::RelayUrlError;
 use crate::core::error::StorageFault;
-use crate::db::OpenFault;
-use crate::keys::KeyStoreError;
-
-/// Why the links of a profile can't be opened. Their data is as it was.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum LinksOpenError {
-    /// The key store could not be asked, or what it holds is damaged.
-    #[error("the key of the links can't be read: {0}")]
-    KeyStore(#[from] KeyStoreError),
-    /// The store is there and the key store has no key for it. A fresh one is never made up
-    /// over an existing store.
-    #[error("the key of the links is missing")]
-    KeyMissing,
-    /// The store can't be used: not readable, full, damaged, or open elsewhere.
-    #[error("the store of the links can't be used: {0}")]
-    Storage(#[from] StorageFault),
-    /// The store was written by a newer version of this program.
-    #[error("the store of the links has version {found}; this version knows {known}")]
-    StoreTooNew {
-        /// The version that was found.
-        found: u32,
-        /// The newest version that this program knows.
-        known: u32,
-    },
-}
-
-impl LinksOpenError {
-    /// A stable name for each kind.
-    #[must_use]
-    pub const fn code(self) -> &'static str {
-        match self {
-            Self::KeyStore(error) => error.code(),
-            Self::KeyMissing => "linksKeyMissing",
-            Self::Storage(_) => "linksStorage",
-            Self::StoreTooNew { .. } => "linksStoreTooNew",
-        }
-    }
-}
-
-impl From<OpenFault> for LinksOpenError {
-    fn from(fault: OpenFault) -> Self {
-        match fault {
-            OpenFault::Storage(fault) => Self::Storage(fault),
-            OpenFault::TooNew { found, known } => Self::StoreTooNew { found, known },
-            // No version of this store is too old to be read.
-            OpenFault::Outdated { .. } => Self::Storage(StorageFault::Damaged),
-        }
-    }
-}
 
 /// Why a call failed. Nothing was changed by it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -16,9 +16,9 @@ use sealpost_protocol::link::key::MailboxId;
 use sealpost_protocol::link::payload::PayloadId;
 
 use super::actor::{self, Actor, ActorHandle};
-use super::error::{LinksError, LinksOpenError};
+use super::error::LinksError;
 use super::event::LinksEvents;
-use super::info::{Arrived, LinkContent, LinkInfo, LinkPlace, LinkState, PairingStarted, SentRow};
+use super::info::{Arrived, LinkContent, LinkInfo, LinkPlace, PairingStarted, SentRow};
 use super::store;
 use super::transport::{LinkAddress, LinkTransport};
 use crate::core::discovery::relay_url::RelayUrl;
@@ -26,6 +26,7 @@ use crate::core::group::prekeys::Protection;
 use crate::core::link::LinkName;
 use crate::core::profile_id::ProfileId;
 use crate::db;
+use crate::db::OpenError;
 use crate::keys::KeyStore;
 use crate::net::{LinkFailure, Stream};
 use crate::os::clock::Clock;
@@ -75,8 +76,8 @@ impl Links {
     ///
     /// # Errors
     ///
-    /// [`LinksOpenError::Storage`] when the file can't be kept; it stays where it was then.
-    pub fn retire(directory: &Path) -> Result<(), LinksOpenError> {
+    /// [`OpenError::Storage`] when the file can't be kept; it stays where it was then.
+    pub fn retire(directory: &Path) -> Result<(), OpenError> {
         Ok(db::file::retire(&store::path(directory))?)
     }
 
@@ -87,8 +88,8 @@ impl Links {
     ///
     /// # Errors
     ///
-    /// Any [`LinksOpenError`].
-    pub async fn open(options: LinksOptions) -> Result<Self, LinksOpenError> {
+    /// Any [`OpenError`].
+    pub async fn open(options: LinksOptions) -> Result<Self, OpenError> {
         let actor = actor::start(options).await?;
         Ok(Self {
             actor: Arc::new(actor),
@@ -193,12 +194,6 @@ impl Links {
     #[doc(hidden)]
     pub async fn finish_work(&self) -> Settled {
         self.actor.finish_work().await.unwrap_or_default()
-    }
-
-    /// Whether somebody is looking: a link that isn't looked at needn't be watched. It is at
-    /// first.
-    pub(crate) fn set_watching(&self, is_watching: bool) {
-        self.actor.set_watching(is_watching);
     }
 
     /// Shows a code to another device. The mailbox is made in the background; a relay that
@@ -427,13 +422,6 @@ impl Links {
     #[must_use]
     pub fn erasing(&self) -> usize {
         self.actor.view().erasing
-    }
-
-    /// Whether a link is still being paired.
-    #[must_use]
-    pub(crate) fn is_pairing(&self) -> bool {
-        let is_pairing = |link: &LinkInfo| matches!(link.state, LinkState::Pairing(_));
-        self.actor.view().links.iter().any(is_pairing)
     }
 }
 

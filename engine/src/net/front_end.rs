@@ -21,7 +21,6 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Why phones couldn't use a front end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FrontEndFault {
     /// Its name can't be resolved.
     Name,

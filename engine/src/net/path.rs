@@ -25,7 +25,6 @@ const WEBSOCKET_FIRST: Duration = Duration::from_mins(10);
 
 /// A problem with a proxy or web server that keeps this device from reaching a relay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum PathFault {
     /// The proxy's URL is invalid, so nothing was tried.
     ProxyInvalid,

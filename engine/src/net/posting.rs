@@ -30,7 +30,6 @@ use crate::os::utc;
 
 /// The result of [`post`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Posted {
     /// What the status means, or [`PushOutcome::Unreachable`] if there was no response.
     pub outcome: PushOutcome,

@@ -38,7 +38,6 @@ pub(super) enum Protocol {
 /// The text isn't the URL of a SOCKS5, HTTP or HTTPS proxy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not the URL of a SOCKS5, HTTP or HTTPS proxy")]
-#[non_exhaustive]
 pub struct InvalidProxy;
 
 impl Proxy {
@@ -102,7 +101,6 @@ pub fn authority(host: &str, port: u16) -> String {
 
 /// The proxy of this process.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ProxyInUse {
     /// The parsed proxy. An invalid proxy blocks all connections that would go through it.
     pub proxy: Result<Proxy, InvalidProxy>,

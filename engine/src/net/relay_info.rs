@@ -13,7 +13,6 @@ use crate::core::status::{ConnectFailure, Connection};
 
 /// Why [`relay_info`] failed. The text is safe to log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum RelayInfoError {
     /// The relay didn't answer. [`crate::probe_relay`] can tell more about a wrong key.
     #[error("the relay can't be reached")]

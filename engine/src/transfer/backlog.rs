@@ -9,7 +9,6 @@ use sealpost_protocol::transfer::{ReleaseToken, TransferId};
 use super::{TransferError, Transfers};
 
 /// An upload that has ended. It no longer moves, so the value can be cached.
-#[non_exhaustive]
 pub struct FinishedUpload {
     /// Its id on the relay.
     pub id: TransferId,

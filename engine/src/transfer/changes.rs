@@ -15,7 +15,6 @@ const PATH_BYTES_MAX: usize = 512;
 
 /// A file, folder or symlink that was changed or left out.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Change {
     /// Its original path, from the top-level item on, with invisible characters escaped.
     pub path: String,

@@ -75,14 +75,6 @@ impl Transfers {
         self.group.store_deferred(finish).await
     }
 
-    /// Applies [`Self::delete`] to every transfer whose message has been deleted. Anything that
-    /// can't be removed now is left for the next [`Self::clean_up`].
-    pub(crate) async fn delete_orphans(&self) {
-        drop(self.remove_deleted().await);
-        let _creating = self.group.creating.lock().await;
-        drop(self.sweep().await);
-    }
-
     /// Removes the data of the offers that the store has noted as deleted.
     async fn remove_deleted(&self) -> Result<(), TransferError> {
         // Block new downloads and sends, because one could have a deleted offer's label.

@@ -40,7 +40,6 @@ const _: () = assert!(READ_BYTES > 2 * BODY_BYTES_MAX as u64);
 
 /// The status of a message history that this device is sending or receiving.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HistoryStatus {
     /// The position that identifies the transfer. No visible message has this position.
     pub position: u64,

@@ -7,13 +7,6 @@ use sealpost_protocol::transfer::TransferId;
 use super::{TransferError, Transfers};
 
 impl Transfers {
-    /// Returns the position of the first offer with this transfer id. Only offers that have been
-    /// refreshed or queried since [`Self::new`] are searched.
-    #[must_use]
-    pub(crate) fn position_of(&self, id: &TransferId) -> Option<u64> {
-        self.positions_of(id).pop_first()
-    }
-
     /// Like [`Self::position_of`], but returns every match. There can be several, because a member
     /// can copy another transfer's id into its own offer.
     #[must_use]

@@ -9,7 +9,6 @@ use crate::os::drive;
 
 /// What stopped a save.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SaveFault {
     /// The path, for display, that the file or folder was to get.
     pub path: String,
@@ -21,7 +20,6 @@ redacted_debug!(SaveFault { cause });
 
 /// Why a file couldn't be written. The variant names are part of the stored format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum SaveCause {
     /// The drive that the save began on is no longer mounted.
     Unmounted,

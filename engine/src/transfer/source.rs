@@ -136,7 +136,6 @@ impl Item {
 
 /// The size and file count of a path, as returned by [`measure`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Measure {
     /// The total size of the files.
     pub bytes: u64,

@@ -103,7 +103,7 @@ async fn finished_transfers_leave_memory_and_a_start_reads_none() {
     let orphan = alone.plant_orphan();
     alone.restart().await;
     assert!(alone.transfers.cache.all().is_empty() && orphan.exists());
-    assert_eq!(alone.transfers.position_of(&id), Some(7));
+    assert_eq!(alone.transfers.positions_of(&id), [7].into());
     assert_eq!(alone.transfers.read(7, 0..9).await.unwrap(), b"photo");
 }
 
@@ -117,8 +117,6 @@ async fn a_deletion_removes_its_own_files_and_records_and_reads_no_other() {
     transfers.clean_up().await;
     assert!(transfers.cache.all().is_empty() && orphan.exists());
     assert_eq!(alone.stored().await, (3, 2));
-    transfers.delete_orphans().await;
-    assert_eq!(alone.stored().await, (2, 2));
     for position in [1, 3] {
         assert_eq!(transfers.read(position, 0..9).await.unwrap(), b"photo");
     }

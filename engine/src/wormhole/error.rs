@@ -2,55 +2,6 @@
 
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{SendError, timing};
-use crate::db::OpenFault;
-use crate::keys::KeyStoreError;
-
-/// Why the wormholes of a profile can't be opened.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum WormholesOpenError {
-    /// The key store can't be asked, or what it holds is damaged.
-    #[error("the key of the wormholes can't be read: {0}")]
-    KeyStore(#[from] KeyStoreError),
-    /// The store is there and the key store has no key for it. A fresh one is never made up
-    /// over an existing store.
-    #[error("the key of the wormholes is missing")]
-    KeyMissing,
-    /// The store can't be used: not readable, full, damaged, or open elsewhere.
-    #[error("the store of the wormholes can't be used: {0}")]
-    Storage(#[from] StorageFault),
-    /// The store was written by a newer version of this program.
-    #[error("the store of the wormholes has version {found}; this version knows {known}")]
-    StoreTooNew {
-        /// The version that was found.
-        found: u32,
-        /// The newest version that this program knows.
-        known: u32,
-    },
-}
-
-impl WormholesOpenError {
-    /// A stable name for each kind.
-    #[must_use]
-    pub const fn code(self) -> &'static str {
-        match self {
-            Self::KeyStore(error) => error.code(),
-            Self::KeyMissing => "wormholesKeyMissing",
-            Self::Storage(_) => "wormholesStorage",
-            Self::StoreTooNew { .. } => "wormholesStoreTooNew",
-        }
-    }
-}
-
-impl From<OpenFault> for WormholesOpenError {
-    fn from(fault: OpenFault) -> Self {
-        match fault {
-            OpenFault::Storage(fault) => Self::Storage(fault),
-            OpenFault::TooNew { found, known } => Self::StoreTooNew { found, known },
-            // No version of this store is too old to be read.
-            OpenFault::Outdated { .. } => Self::Storage(StorageFault::Damaged),
-        }
-    }
-}
 
 /// Why a call failed. Nothing was changed by it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

@@ -18,7 +18,7 @@ use tokio::time::sleep;
 use zeroize::Zeroizing;
 
 use super::actor::{self, Actor, ActorHandle};
-use super::error::{WormholesError, WormholesOpenError};
+use super::error::WormholesError;
 use super::event::WormholesEvents;
 use super::info::{WormholeArrived, WormholeInfo};
 use super::name::WormholeName;
@@ -31,6 +31,7 @@ use crate::core::profile_id::ProfileId;
 use crate::core::timing::doubled_ms;
 use crate::core::wormhole::Start;
 use crate::db;
+use crate::db::OpenError;
 use crate::keys::KeyStore;
 use crate::os::clock::Clock;
 
@@ -77,8 +78,8 @@ impl Wormholes {
     ///
     /// # Errors
     ///
-    /// Any [`WormholesOpenError`].
-    pub async fn open(options: WormholesOptions) -> Result<Self, WormholesOpenError> {
+    /// Any [`OpenError`].
+    pub async fn open(options: WormholesOptions) -> Result<Self, OpenError> {
         let actor = actor::start(options).await?;
         Ok(Self {
             actor: Arc::new(actor),
@@ -107,11 +108,6 @@ impl Wormholes {
     #[must_use]
     pub fn subscribe(&self) -> WormholesEvents {
         self.actor.listen()
-    }
-
-    /// The network has changed, or the person wants it now: what waits is tried at once.
-    pub fn hurry(&self) {
-        self.actor.hurry();
     }
 
     /// Creates a wormhole. Its code appears in [`super::WormholeState::ByCode`] once the relay has

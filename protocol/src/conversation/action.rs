@@ -14,7 +14,6 @@ use crate::limit::{BODY_BYTES_MAX, REACTION_BYTES_MAX};
 /// A change to the conversation. Edits and deletions have no author field, so a member can only
 /// apply them to its own messages.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Action {
     /// Sets or removes the sender's reaction to a message. Each member has at most one per message.
     React {

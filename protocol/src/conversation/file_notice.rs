@@ -7,7 +7,6 @@ use crate::transfer::{OfferProof, TransferId, UploadSecret};
 
 /// A hidden message about the files that another message offers.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FileNotice {
     /// The message that offers the files.
     pub offer: MessageRef,
@@ -17,7 +16,6 @@ pub struct FileNotice {
 
 /// The content of a [`FileNotice`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileNoticeKind {
     /// Asks a member to upload the chunks again, under a new id.
     Request {
@@ -40,7 +38,6 @@ pub enum FileNoticeKind {
 
 /// A member's answer to a request for files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileAnswer {
     /// The member doesn't have the files, or may not serve them.
     Unavailable = 0,

@@ -9,7 +9,6 @@ use crate::limit::HISTORY_NOTICE_MESSAGES_MAX;
 
 /// Lists the messages of one author that the sender has shared with a new member as chat history.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HistoryNotice {
     /// The author, who is the only recipient of the notice.
     pub author: SigningPublic,

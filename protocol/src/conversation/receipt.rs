@@ -8,7 +8,6 @@ use crate::limit::{RECEIPT_RANGES_MAX, SEQUENCE_MAX};
 
 /// A receipt or a request for one, exchanged between an author and one recipient.
 #[derive(Clone, PartialEq, Eq, prost::Oneof)]
-#[non_exhaustive]
 pub enum ReceiptMessage {
     /// The recipient reports which of the author's messages it has stored.
     #[prost(message, tag = "6")]
@@ -20,7 +19,6 @@ pub enum ReceiptMessage {
 
 /// Reports which of one author's messages a device has stored and read.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-#[non_exhaustive]
 pub struct Receipt {
     /// The most recently changed ranges of stored messages, at most [`RECEIPT_RANGES_MAX`]. They
     /// may overlap, and may repeat ranges from earlier receipts.

@@ -15,9 +15,6 @@ use crate::limit::{HASH_BYTES, KEY_BYTES, LINK_ID_BYTES};
 use crate::secret::secret_bytes;
 use crate::{base64url, label};
 
-/// The length of a mailbox id as text: lower-case hex.
-pub(crate) const MAILBOX_ID_CHARS: usize = 2 * LINK_ID_BYTES;
-
 /// The secret of a link. Whoever has it, and the link's id, is one of the two devices.
 #[derive(Clone)]
 pub struct LinkKey([u8; KEY_BYTES]);
@@ -329,7 +326,7 @@ mod tests {
         let keys = vectors::keys();
         let hex = keys.mailbox().to_hex();
         assert_eq!(MailboxId::parse(&hex), Some(keys.mailbox()));
-        assert_eq!(hex.len(), MAILBOX_ID_CHARS);
+        assert_eq!(hex.len(), 2 * LINK_ID_BYTES);
         let longer = format!("{hex}0");
         let shorter = hex.strip_prefix('a').unwrap();
         for wrong in [&hex.to_uppercase(), shorter, &longer, "", "ü"] {

@@ -28,7 +28,6 @@ redacted_debug!(FileAttributes);
 
 /// A symbolic link inside a folder.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Symlink {
     /// The index in the listing of the folder that holds it.
     pub parent: u32,
@@ -55,7 +54,6 @@ impl Symlink {
 /// How a file differs from its original, or why it is missing. The variant names are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum ChangeKind {
     /// The sender left it out for a reason that this version doesn't know.
     Omitted,

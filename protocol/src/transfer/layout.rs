@@ -79,7 +79,6 @@ impl Layout {
 
 /// The byte ranges in one chunk's plaintext: first listing bytes, then file bytes, then padding.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ChunkParts {
     /// The range of the encoded listing that the chunk holds.
     pub listing: Range<u64>,

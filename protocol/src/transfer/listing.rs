@@ -42,7 +42,6 @@ redacted_debug!(Listing);
 
 /// The reason why a listing is invalid.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ListingError {
     /// The listing is empty, a name is empty or too long, or a parent is not an earlier folder.
     #[error("the listing is malformed")]

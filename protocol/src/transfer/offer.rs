@@ -27,7 +27,6 @@ const FALLBACK_ITEMS: usize = 5;
 
 /// A message that describes a transfer's files and gives the recipients the keys to download them.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FileOffer {
     /// The id, keys and sizes needed to download and decrypt the transfer.
     pub access: TransferAccess,
@@ -49,7 +48,6 @@ pub struct FileOffer {
 
 /// A file or folder at the top level of a transfer.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct OfferItem {
     /// The item's name, sanitised by [`safe_name`].
     pub name: String,

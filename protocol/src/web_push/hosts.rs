@@ -24,7 +24,6 @@ pub struct PushHosts(Vec<Pattern>);
 /// An entry of a host list is malformed.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 #[error("the entry at index {index} isn't a host, *.suffix or host:port")]
-#[non_exhaustive]
 pub struct InvalidPushHost {
     /// The index of the first such entry.
     pub index: usize,

@@ -17,7 +17,6 @@ const ELLIPSIS: &str = "…";
 
 /// What a phone shows. A title or body that doesn't fit into a push is cut.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Notification {
     /// The first line.
     pub title: String,

@@ -23,7 +23,6 @@ pub struct NtfyTopic {
 
 /// Why a text isn't the URL of a topic.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NtfyError {
     /// It isn't an `http` or `https` URL.
     #[error("the ntfy address isn't a web address")]

@@ -17,7 +17,6 @@ const ZIP_MODE: &str = "zipfile/deflated";
 
 /// A mailbox message that prepares a file transfer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileMessage {
     /// Where its author can be reached.
     Transit(Hints),
@@ -57,7 +56,6 @@ impl FileMessage {
 
 /// A file or a folder, as its sender describes it.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Offer {
     /// The name. It must be cleaned before it is shown or used in a path.
     pub name: String,
@@ -71,7 +69,6 @@ redacted_debug!(Offer);
 
 /// The contents of an offered folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Unpacked {
     /// The total size of its files.
     pub bytes: u64,

@@ -24,7 +24,6 @@ const OVERHEAD_BYTES: usize = WORMHOLE_NONCE_BYTES + TAG_BYTES;
 
 /// A side of a transit connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Role {
     /// It has the files, and chooses the connection.
     Sender,
@@ -99,7 +98,6 @@ impl TransitKey {
 /// A record is too long, out of order or not authentic. The connection must be closed.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 #[error("the transit record is invalid")]
-#[non_exhaustive]
 pub struct RecordError;
 
 #[derive(Debug)]

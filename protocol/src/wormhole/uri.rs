@@ -10,7 +10,6 @@ const SCHEME: &str = "wormhole-transfer";
 
 /// A link with which to receive a text or files.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TransferUri {
     /// The code.
     pub code: WormholeCode,
@@ -22,7 +21,6 @@ redacted_debug!(TransferUri);
 
 /// Why a link can't be used.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum UriError {
     /// Its code is malformed.
     #[error(transparent)]

@@ -27,7 +27,6 @@ pub struct Admission {
 redacted_debug!(Admission(..));
 
 /// A pushed envelope and its recipient, before any admission check.
-#[non_exhaustive]
 pub struct Submission {
     /// The key of the device whose inbox receives the envelope.
     pub recipient: NoisePublic,

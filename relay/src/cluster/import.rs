@@ -73,7 +73,6 @@ pub struct Imported {
 
 /// Why nothing was imported.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ImportError {
     /// There is nothing to copy.
     #[error("there is no store to copy")]

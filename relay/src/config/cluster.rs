@@ -4,7 +4,6 @@ use super::Dsn;
 
 /// The database that several relays share, and optionally a bucket for the chunks of files.
 #[derive(Clone, Debug, Eq, PartialEq)]
-#[non_exhaustive]
 pub struct ClusterConfig {
     /// The database. The tables are in the first schema of the user's search path.
     pub dsn: Dsn,
@@ -34,7 +33,6 @@ impl ClusterConfig {
 /// A bucket of an S3-compatible service. The credentials and the region come from the usual `AWS_`
 /// variables of the process.
 #[derive(Clone, Debug, Eq, PartialEq)]
-#[non_exhaustive]
 pub struct BucketConfig {
     /// The bucket's name.
     pub name: String,

@@ -38,7 +38,6 @@ impl Options {
 
 /// Who may have an inbox on a relay.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-#[non_exhaustive]
 pub enum AccessMode {
     /// Any key.
     Open,

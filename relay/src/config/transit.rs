@@ -12,7 +12,6 @@ pub(super) const BYTES: RangeInclusive<u64> = 65_536..=1 << 50;
 /// Where the transit relay listens, and its limits. Anyone who reaches its port can use it, also on
 /// a private relay: the protocol has no authentication.
 #[derive(Clone, Debug, Eq, PartialEq)]
-#[non_exhaustive]
 pub struct TransitConfig {
     /// The address to listen on; off by default.
     pub listen: Option<SocketAddr>,

@@ -6,7 +6,6 @@ use sealpost_protocol::interface::{DEFAULT_ROUTE_PROBES, InterfaceFact, choices}
 
 /// An address at which other devices may reach this computer.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct OwnAddress {
     /// What the system calls its interface.
     pub interface: String,

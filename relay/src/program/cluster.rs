@@ -109,7 +109,6 @@ pub(super) fn explain(setup: &Setup, what: &str, error: &ClusterError) -> Explan
         ClusterError::Bucket(error) => {
             Explanation::new(what, format!("{error}."), bucket::advice(*error))
         }
-        _ => Explanation::new(what, format!("{error}."), "check the configuration."),
     }
 }
 

@@ -44,7 +44,6 @@ pub(crate) const DEVICES_MAX: i64 = 100_000;
 
 /// The limits for all devices that are registered under one access token.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-#[non_exhaustive]
 pub struct Quota {
     /// The maximum number of registered keys, not counting guests.
     pub devices: u32,
@@ -63,7 +62,6 @@ impl Default for Quota {
 
 /// An access token with its quota and current usage.
 #[derive(Clone, Eq, PartialEq)]
-#[non_exhaustive]
 pub struct TokenUsage {
     /// The name that the operator gave the token.
     pub name: String,
@@ -81,7 +79,6 @@ redacted_debug!(TokenUsage(..));
 
 /// Why the access tables weren't changed.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
-#[non_exhaustive]
 pub enum AccessError {
     /// The name has no visible character, or more than 64 bytes.
     #[error("a token's name needs 1 to 64 bytes of visible text")]

@@ -8,7 +8,6 @@ use crate::os::lock;
 /// See the module. It never repeats the server's words, which can contain parts of the DSN or of a
 /// row.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
-#[non_exhaustive]
 pub enum DatabaseError {
     /// No connection to any of its hosts.
     #[error("the database can't be reached ({0})")]
@@ -120,7 +119,6 @@ pub enum DatabaseError {
 
 /// The schemas of [`DatabaseError::Hidden`]. They are not part of its text, which is logged.
 #[derive(Eq, PartialEq)]
-#[non_exhaustive]
 pub struct HiddenTables {
     /// The first schema on the search path, which has no tables of a relay.
     pub first_schema: String,

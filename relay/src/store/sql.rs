@@ -38,7 +38,8 @@ macro_rules! parameters {
     )+};
 }
 
-parameters!(bool, u8, u16, i32, u32, i64 => |number| Some(ValueRef::Integer((*number).into())));
+parameters!(bool, u8, u16, i32, u32 => |number| Some(ValueRef::Integer((*number).into())));
+parameters!(i64 => |number| Some(ValueRef::Integer(*number)));
 parameters!(u64, usize => |number| (*number).try_into().ok().map(ValueRef::Integer));
 parameters!(str, String => |text| Some(ValueRef::Text(text.as_bytes())));
 parameters!([u8], Vec<u8> => |bytes| Some(ValueRef::Blob(bytes)));

@@ -20,7 +20,6 @@ redacted_debug!(Handshake(..));
 
 /// Why a connection is refused.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
-#[non_exhaustive]
 pub enum HandshakeError {
     /// The first line is not a handshake.
     #[error("the first line is not a transit handshake")]

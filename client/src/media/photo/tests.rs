@@ -10,7 +10,6 @@
 use image::{GenericImageView as _, Rgba, RgbaImage};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use rand_core::Rng as _;
 use sealpost_engine::system_rng;
 
 use super::location::patches;

@@ -170,7 +170,7 @@ fn a_newer_format_is_refused_by_both_numbers() {
         let refused = opened(&file[..length], 9).err();
         let newer = BackupError::TooNew {
             found: 9,
-            known: FORMAT,
+            known: crate::backup::seal::FORMAT,
         };
         assert_eq!(refused, Some(newer));
         assert!(newer.to_string().contains('9'));

@@ -25,7 +25,6 @@ mod options;
 
 /// The conversation state that the state machine keeps in memory.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub(crate) struct Conversation {
     /// The settings, saved by
     /// [`Change::ConversationSaved`](super::step::Change::ConversationSaved).
@@ -34,21 +33,6 @@ pub(crate) struct Conversation {
     pub last_counted: (u64, u32),
     /// The receipts exchanged with each other member.
     pub peers: BTreeMap<SigningPublic, Peer>,
-}
-
-impl Conversation {
-    pub(super) const NEW: Self = Self {
-        options: Options::NEW,
-        last_counted: (0, 0),
-        peers: BTreeMap::new(),
-    };
-
-    /// Resets the state when the group ends, keeping only the user's receipt setting.
-    pub(super) fn wipe(&mut self) {
-        let receipts = self.options.receipts;
-        *self = Self::NEW;
-        self.options.receipts = receipts;
-    }
 }
 
 /// A group's settings for the conversation.
@@ -65,18 +49,10 @@ pub struct Options {
     pub history_from: Option<SigningPublic>,
 }
 
-impl Options {
-    const NEW: Self = Self {
-        receipts: Receipts::Delivery,
-        lifetime_s: None,
-        timer_version: 0,
-        history_from: None,
-    };
-}
+impl Options {}
 
 /// Which receipts a device sends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Receipts {
     /// Sends no receipts.
     Off,
@@ -105,7 +81,6 @@ impl Receipts {
 
 /// A message that has no row in the history: an action, or the offer of a history.
 #[derive(Clone)]
-#[non_exhaustive]
 pub(crate) struct HiddenMessage {
     /// The author or, for a history offer that this device sent, the recipient.
     pub member: Member,
@@ -131,7 +106,6 @@ pub(crate) struct StoredFileNotice {
 
 /// A member's receipt for some of this device's messages.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub(crate) struct Confirmation {
     /// The member.
     pub member: MemberId,

@@ -196,7 +196,7 @@ impl Device {
     }
 
     /// Returns whether this device has never had other members and isn't joining a group. In that
-    /// state, messages are only stored locally; see [`Device::handle_keep`].
+    /// state, messages are only stored locally.
     #[must_use]
     pub(crate) const fn is_group_of_one(&self) -> bool {
         self.cx.lifecycle.is_group_of_one()

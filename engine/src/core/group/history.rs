@@ -304,7 +304,7 @@ pub struct IssueSummary {
     pub junk: Option<RepeatedIssue>,
     /// Blobs that wait for an End-to-End Version that a member has announced.
     pub held: Option<RepeatedIssue>,
-    /// All other issues, which [`crate::Engine::individual_issues`] lists.
+    /// All other issues.
     pub individual: u64,
     /// How many of those report a message that expired because a member didn't read its inbox.
     /// The client lists only the rest one by one.
@@ -318,7 +318,6 @@ pub struct IssueSummary {
 
 /// Several issues of one class, which are shown as a single entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RepeatedIssue {
     /// The newest of them.
     pub newest: StoredIssue,

@@ -67,7 +67,7 @@ use sealpost_protocol::manifest::{GroupId, Manifest, ManifestHash, Member, Signe
 use sealpost_protocol::repair::short_id;
 
 mod anchor;
-mod bound;
+pub(crate) mod bound;
 pub(crate) mod change;
 mod cohesion;
 mod compaction;
@@ -82,12 +82,10 @@ mod unconfirmed;
 mod view;
 
 pub(crate) use anchor::{has_room_before_anchor, is_anchor};
-pub(crate) use bound::BUFFERED_MANIFESTS_MAX;
 pub(crate) use change::{AdmissionDropReason, Attribution, MembershipChange, MembershipEffect};
 pub use cohesion::Cohesion;
 pub(crate) use issue::{IssueError, Leave};
 pub(crate) use known::{KnownManifest, MembershipSnapshot, Tomb};
-pub(crate) use receive::ManifestRefused;
 
 use merge::MergeTimer;
 use view::Standing;
@@ -265,7 +263,7 @@ impl Membership {
 
     /// The unconfirmed keys: those that an accepted manifest lists, but that were neither admitted
     /// by a device with authority nor removed.
-    #[must_use]
+    #[cfg(test)]
     pub(crate) const fn limbo(&self) -> &BTreeSet<SigningPublic> {
         &self.standing.unconfirmed
     }

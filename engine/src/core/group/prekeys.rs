@@ -63,7 +63,6 @@ pub enum Protection {
 
 /// The prekeys between this device and one member.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub(crate) struct Exchange {
     /// The prekey that the member should use.
     pub current: OwnPrekey,
@@ -83,7 +82,6 @@ redacted_debug!(Exchange(..));
 
 /// A prekey of this device.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub(crate) struct OwnPrekey {
     /// The secret, which opens the member's wrappers.
     pub secret: PrekeySecret,

@@ -51,7 +51,7 @@ pub(crate) struct Step {
 
 impl Step {
     /// Whether there is nothing to write and nothing to do.
-    #[must_use]
+    #[cfg(test)]
     pub(crate) const fn is_empty(&self) -> bool {
         self.changes.is_empty() && self.effects.is_empty()
     }

@@ -1,7 +1,5 @@
 //! A summary of a link's state, for display.
 
-use super::timing;
-
 /// How a link stands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct LinkCondition {
@@ -33,14 +31,7 @@ pub(crate) struct LinkCondition {
     pub passed_over: (u64, Option<u64>),
 }
 
-impl LinkCondition {
-    /// Whether to ask the person if the link shall go: unconfirmed for seven days.
-    #[must_use]
-    pub(crate) fn is_unpair_offered(&self, now_ms: u64) -> bool {
-        self.unconfirmed_since_ms
-            .is_some_and(|since_ms| now_ms.saturating_sub(since_ms) >= timing::UNCONFIRMED_OFFER_MS)
-    }
-}
+impl LinkCondition {}
 
 /// What keeps a link from working.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,18 +53,6 @@ impl LinkError {
     #[must_use]
     pub(crate) const fn stops(self) -> bool {
         matches!(self, Self::WrongToken | Self::Unauthorized | Self::Refused)
-    }
-
-    /// A stable code for texts and `--json`.
-    #[must_use]
-    pub(crate) const fn code(self) -> &'static str {
-        match self {
-            Self::WrongToken => "wrongToken",
-            Self::Unauthorized => "unauthorized",
-            Self::Refused => "refused",
-            Self::Configuration => "configuration",
-            Self::Misbehaves => "misbehaves",
-        }
     }
 }
 

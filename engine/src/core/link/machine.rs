@@ -242,6 +242,7 @@ impl Link {
     }
 
     /// Somebody looks, or nobody does any more. Somebody does at first.
+    #[cfg(test)]
     pub(crate) fn set_visible(&mut self, is_visible: bool, now_ms: u64, rng: &mut impl CryptoRng) {
         self.enter(now_ms);
         if is_visible && !self.is_visible {

@@ -27,7 +27,7 @@ pub(crate) struct LinkStep {
 
 impl LinkStep {
     /// Whether there is nothing to write and nothing to do.
-    #[must_use]
+    #[cfg(test)]
     pub(crate) const fn is_empty(&self) -> bool {
         self.changes.is_empty() && self.effects.is_empty()
     }
@@ -470,8 +470,6 @@ pub(crate) enum LinkEvent {
     ConditionChanged,
     /// The link is over, because of the other device.
     PeerUnpaired,
-    /// The pairing moved on: see [`super::pairing::LinkPairing::view`].
-    PairingChanged,
 }
 
 /// Why a row won't arrive.

@@ -94,7 +94,3 @@ pub(crate) const ROW_LIFE_MS: u64 = 30 * DAY_MS;
 
 /// How long a mailbox that is to be erased is tried.
 pub(crate) const ERASE_LIFE_MS: u64 = 30 * DAY_MS;
-
-/// After how long without anything from the other device an unconfirmed link is offered to be
-/// unpaired.
-pub(crate) const UNCONFIRMED_OFFER_MS: u64 = 7 * DAY_MS;

@@ -116,7 +116,7 @@ impl Download {
     }
 
     /// How many chunks are durable.
-    #[must_use]
+    #[cfg(test)]
     pub(crate) const fn durable(&self) -> u32 {
         self.durable
     }

@@ -7,7 +7,6 @@ use super::{Failure, State, Wait};
 /// The persistent goals and outcomes of one transfer. The default is an untouched offer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub(crate) struct Plan {
     /// The state of the upload, if this device is the sender.
     pub upload: UploadState,
@@ -36,7 +35,6 @@ pub(crate) struct Plan {
 
 /// The state of the sender's upload. The variant names are part of the stored format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub(crate) enum UploadState {
     /// Nothing is left to upload.
     #[default]
@@ -72,7 +70,6 @@ impl Holdings {
 
 /// A step of a transfer, as selected by [`Plan::next_task`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub(crate) enum Task {
     /// Send the chunks that the relay lacks.
     Upload,

@@ -10,7 +10,6 @@ use crate::core::timing::{
 
 /// Why an attempt ended early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub(crate) enum Fault {
     /// The relay can't be reached, went silent or broke the protocol.
     Connection,

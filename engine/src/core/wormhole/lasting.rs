@@ -189,7 +189,7 @@ impl Wormhole {
     }
 
     /// Whether messages of the peer are taken.
-    #[must_use]
+    #[cfg(test)]
     pub(crate) const fn is_taking(&self) -> bool {
         self.is_taking
     }

@@ -375,13 +375,13 @@ impl Wormhole {
     }
 
     /// Whether something waits for its echo.
-    #[must_use]
+    #[cfg(test)]
     pub(crate) fn is_sending(&self) -> bool {
         self.outbox.unstored() > 0
     }
 
     /// Whether a message waits for one before it.
-    #[must_use]
+    #[cfg(test)]
     pub(crate) fn is_holding(&self) -> bool {
         !self.held.is_empty()
     }

@@ -8,7 +8,7 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::name::DeviceName;
 
-use super::open::{OpenError, OpenOptions};
+use super::open::OpenOptions;
 use crate::core::discovery::finding::RelayPlaces;
 use crate::core::error::StorageFault;
 use crate::core::group::device::{Device, Settings};
@@ -16,6 +16,7 @@ use crate::core::group::issue::DeliveryIssue;
 use crate::core::group::sessions::run_marker::RunMarker;
 use crate::core::group::step::{Change, Step};
 use crate::core::profile_id::ProfileId;
+use crate::db::OpenError;
 use crate::db::{self, OpenFault};
 use crate::group::store::{Applied, FLOOR, OnUpgrade, Store, salvage};
 use crate::keys::{GroupKeys, Identity, IdentityId, KeyItemName, KeyStore, KeyStoreError};

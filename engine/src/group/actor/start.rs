@@ -9,7 +9,7 @@ use tokio::runtime::Handle;
 
 use super::call::{ActorHandle, Input, Shared};
 use super::group::Group;
-use super::open::{OpenError, OpenOptions};
+use super::open::OpenOptions;
 use super::runs::Runs;
 use super::sessions::Sessions;
 use super::view::View;
@@ -21,6 +21,7 @@ use crate::core::error::StorageFault;
 use crate::core::group::event::Event;
 use crate::core::group::sessions::catch_up::Receiving;
 use crate::core::status::{Status, StatusReason};
+use crate::db::OpenError;
 use crate::group::notices::Notices;
 use crate::group::store::{FLOOR, OnUpgrade};
 use crate::net::monitor::ClockJumps;

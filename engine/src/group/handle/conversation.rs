@@ -117,7 +117,7 @@ impl Engine {
             |device, (found, audience), now_ms| {
                 let found = found.ok_or(ConversationError::MessageUnknown);
                 Ok(found.and_then(|(target, message)| {
-                    device.handle_edit_for(&audience, target, &message.body, text, now_ms)
+                    device.handle_edit(&audience, target, &message.body, text, now_ms)
                 }))
             },
         );

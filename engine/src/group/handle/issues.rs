@@ -36,18 +36,6 @@ impl Engine {
             .await
     }
 
-    /// Up to `limit` of the issues that are neither junk nor held blobs, newest first.
-    ///
-    /// # Errors
-    ///
-    /// [`EngineError::Storage`] or [`EngineError::Closed`].
-    pub(crate) async fn individual_issues(
-        &self,
-        limit: usize,
-    ) -> Result<Vec<StoredIssue>, EngineError> {
-        self.read_issues(Store::individual_issues, limit).await
-    }
-
     pub(super) async fn read_issues(
         &self,
         read_page: ReadPage,
@@ -163,7 +151,8 @@ impl Engine {
             .await
     }
 
-    /// Like [`Self::individual_issues`], without those counted in `IssueSummary::attributed`.
+    /// Up to `limit` of the issues that are neither junk, held blobs nor attributed to a member,
+    /// newest first.
     ///
     /// # Errors
     ///

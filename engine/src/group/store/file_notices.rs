@@ -96,7 +96,6 @@ pub(super) fn store_received(
             }
             Ok(())
         }
-        _ => Ok(()),
     }
 }
 

@@ -60,18 +60,6 @@ impl Store {
         Ok(self.connection.all(&sql, [id.as_bytes()], read)?.pop())
     }
 
-    /// Up to `before` messages before `position` and up to `after` from there on, oldest first.
-    pub(crate) fn messages_around(
-        &self,
-        position: u64,
-        before: usize,
-        after: usize,
-    ) -> Result<Vec<StoredMessage>, StorageFault> {
-        let mut found = self.messages_before(Some(position), before)?;
-        found.extend(self.messages_after(position.saturating_sub(1), after)?);
-        Ok(found)
-    }
-
     pub(crate) fn message_count(&self) -> Result<u64, StorageFault> {
         let messages = self.unexpired()?;
         let sql = format!("SELECT count(*) FROM {messages}");

@@ -137,16 +137,7 @@ impl Store {
         self.issues_where("TRUE", before, limit)
     }
 
-    /// Like [`Self::issues`], but excludes the [`UNAUTHENTICATED`] ones.
-    pub(crate) fn individual_issues(
-        &self,
-        before: Option<u64>,
-        limit: usize,
-    ) -> Result<Vec<StoredIssue>, StorageFault> {
-        self.issues_where(&format!("NOT {UNAUTHENTICATED}"), before, limit)
-    }
-
-    /// Like [`Self::individual_issues`], but also excludes the [`ATTRIBUTED`] ones.
+    /// Like [`Self::issues`], but excludes the [`UNAUTHENTICATED`] and [`ATTRIBUTED`] ones.
     pub(crate) fn unattributed_issues(
         &self,
         before: Option<u64>,

@@ -31,8 +31,6 @@ pub(in crate::link) enum LinkInput {
     WatchEnded { watch: u64 },
     /// The relay in this program.
     Here(Option<Arc<dyn LinkTransport>>),
-    /// Whether somebody looks.
-    Watching(bool),
 }
 
 /// What can be seen without asking the thread: the committed state.
@@ -69,9 +67,5 @@ impl ActorHandle {
         // This call runs after the events of the last answer are published.
         let due_ms = self.call(|actor| Ok(actor.next_timer_ms())).await?;
         Ok(tasks.until_idle().await.and(tasks.timer_at(due_ms)))
-    }
-
-    pub(in crate::link) fn set_watching(&self, is_watching: bool) {
-        self.shared.input(LinkInput::Watching(is_watching));
     }
 }

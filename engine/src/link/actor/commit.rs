@@ -66,11 +66,8 @@ impl Actor {
 
     /// Lets a machine begin.
     fn start_link(&mut self, name: &LinkName) {
-        let (now_ms, is_watching) = (self.now_ms, self.is_watching);
-        self.feed_link(name, |link| {
-            link.set_visible(is_watching, now_ms, &mut system_rng());
-            link.start(now_ms, &mut system_rng());
-        });
+        let now_ms = self.now_ms;
+        self.feed_link(name, |link| link.start(now_ms, &mut system_rng()));
     }
 
     /// A pairing has made this link.
@@ -184,9 +181,7 @@ impl Actor {
             | LinkEvent::RowReceived(_)
             | LinkEvent::RowSuperseded(_)
             | LinkEvent::RowFailed { .. } => LinksEvent::Sent(name),
-            LinkEvent::ConditionChanged | LinkEvent::PeerUnpaired | LinkEvent::PairingChanged => {
-                LinksEvent::Changed(name)
-            }
+            LinkEvent::ConditionChanged | LinkEvent::PeerUnpaired => LinksEvent::Changed(name),
         };
         self.shared.listeners.emit(&event);
     }

@@ -200,7 +200,6 @@ impl Actor {
                         self.transports.watch(traffic, relay, address, direction);
                     }
                 }
-                PairingEffect::CloseWatch(direction) => entry.traffic.close_watch(direction),
                 PairingEffect::Changed => self.emit_changed(name),
                 PairingEffect::Begin if is_added => self.begin_link(name),
                 PairingEffect::Begin => {}

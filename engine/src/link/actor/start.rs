@@ -13,15 +13,15 @@ use crate::actor::Control as _;
 use crate::actor::channel::Shared;
 use crate::core::backoff::Backoff;
 use crate::db;
+use crate::db::OpenError;
 use crate::keys::{KeyItem, KeyItemName, database_key};
-use crate::link::error::LinksOpenError;
 use crate::link::links::LinksOptions;
 use crate::link::store::{self, LinkStore};
 use crate::net::monitor::ClockJumps;
 use crate::os::tasks::Tasks;
 
 /// Opens the links on a thread of their own and returns its handle.
-pub(in crate::link) async fn start(options: LinksOptions) -> Result<ActorHandle, LinksOpenError> {
+pub(in crate::link) async fn start(options: LinksOptions) -> Result<ActorHandle, OpenError> {
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-links", move || {
         let actor = Actor::open(options, runtime)?;
@@ -31,7 +31,7 @@ pub(in crate::link) async fn start(options: LinksOptions) -> Result<ActorHandle,
 }
 
 impl Actor {
-    fn open(options: LinksOptions, runtime: Handle) -> Result<Self, LinksOpenError> {
+    fn open(options: LinksOptions, runtime: Handle) -> Result<Self, OpenError> {
         let path = store::path(&options.directory);
         let profile = &options.profile_id;
         let key = database_key(
@@ -41,7 +41,7 @@ impl Actor {
             |item| item.links_key(profile),
             |key| KeyItem::from_links_key(profile, key),
         )?;
-        let key = key.ok_or(LinksOpenError::KeyMissing)?;
+        let key = key.ok_or(OpenError::KeysMissing)?;
         let store = LinkStore::open(&path, &key)?;
         let (shared, inputs) = Shared::channel();
         let now_ms = options.clock.now_ms();
@@ -57,7 +57,6 @@ impl Actor {
             links: BTreeMap::new(),
             pairings: BTreeMap::new(),
             erasing: Vec::new(),
-            is_watching: true,
             backoff: Backoff::default(),
             jumps: ClockJumps::new(Instant::now(), now_ms),
             now_ms,

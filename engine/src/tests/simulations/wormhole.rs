@@ -39,16 +39,6 @@ pub(crate) enum Row {
 }
 
 impl Row {
-    /// Every combination of faults.
-    pub(crate) const ALL: [Self; 6] = [
-        Self::Plain,
-        Self::Pruned,
-        Self::RelayRestored,
-        Self::Both,
-        Self::SideRestored,
-        Self::Full,
-    ];
-
     /// What the row is called.
     #[must_use]
     pub(crate) const fn name(self) -> &'static str {

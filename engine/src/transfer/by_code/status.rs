@@ -54,7 +54,6 @@ impl Status {
 
 /// How far the files of an exchange are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileStage {
     /// The recipient hasn't decided yet.
     Offered,
@@ -70,7 +69,6 @@ pub enum FileStage {
 
 /// The file or folder of an exchange, and its progress.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FileStatus {
     /// The offered name, made safe to show and to save.
     pub name: String,

@@ -14,16 +14,16 @@ use crate::actor::Control as _;
 use crate::actor::channel::Shared;
 use crate::core::backoff::Backoff;
 use crate::db;
+use crate::db::OpenError;
 use crate::keys::{KeyItem, KeyItemName, database_key};
 use crate::net::monitor::ClockJumps;
-use crate::wormhole::error::WormholesOpenError;
 use crate::wormhole::store::{self, WormholeStore};
 use crate::wormhole::wormholes::WormholesOptions;
 
 /// Opens the wormholes on a thread of their own and returns its handle.
 pub(in crate::wormhole) async fn start(
     options: WormholesOptions,
-) -> Result<ActorHandle, WormholesOpenError> {
+) -> Result<ActorHandle, OpenError> {
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-wormholes", move || {
         let actor = Actor::open(options, runtime)?;
@@ -33,7 +33,7 @@ pub(in crate::wormhole) async fn start(
 }
 
 impl Actor {
-    fn open(options: WormholesOptions, runtime: Handle) -> Result<Self, WormholesOpenError> {
+    fn open(options: WormholesOptions, runtime: Handle) -> Result<Self, OpenError> {
         let path = store::path(&options.directory);
         let profile = &options.profile_id;
         let key = database_key(
@@ -43,7 +43,7 @@ impl Actor {
             |item| item.wormholes_key(profile),
             |key| KeyItem::from_wormholes_key(profile, key),
         )?;
-        let key = key.ok_or(WormholesOpenError::KeyMissing)?;
+        let key = key.ok_or(OpenError::KeysMissing)?;
         let store = WormholeStore::open(&path, &key)?;
         let now_ms = options.clock.now_ms();
         let (shared, inputs) = Shared::channel();

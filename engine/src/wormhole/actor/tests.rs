@@ -7,9 +7,9 @@ use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
 use crate::core::profile_id::ProfileId;
 use crate::core::wormhole::{Start, Wormhole, WormholeChange, WormholeEnd, timing};
+use crate::db::OpenError;
 use crate::keys::{KeyItemName, KeyStore as _, MemoryStore};
 use crate::os::clock::{SteppedClock, SystemClock};
-use crate::wormhole::error::WormholesOpenError;
 use crate::wormhole::info::WormholeState;
 use crate::wormhole::store::{Amount, Batch, Of};
 use crate::wormhole::wormholes::WormholesOptions;
@@ -253,5 +253,5 @@ async fn a_store_without_its_key_is_not_opened_as_a_new_one() {
     actor.close().await;
     keys.remove(&KeyItemName::wormholes(&id)).unwrap();
     let opened = start(options(folder.path(), &keys, id)).await;
-    assert_eq!(opened.err(), Some(WormholesOpenError::KeyMissing));
+    assert_eq!(opened.err(), Some(OpenError::KeysMissing));
 }

@@ -2,11 +2,11 @@
 
 use std::fs;
 
+use sealpost_engine::OpenError;
 use sealpost_engine::StorageFault;
 use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore as _, KeyStoreError};
 use sealpost_engine::link::{
-    Answer, HttpTransport, LinkAddress, LinkRequest, LinkTransport as _, Links, LinksOpenError,
-    PageEnvelope,
+    Answer, HttpTransport, LinkAddress, LinkRequest, LinkTransport as _, Links, PageEnvelope,
 };
 use sealpost_protocol::limit::{LINK_ENVELOPE_BYTES_MIN, LINK_PAGE_ENVELOPES_MAX};
 use sealpost_protocol::link::key::{Direction, LinkToken};
@@ -173,7 +173,7 @@ async fn another_token_is_an_error_of_the_pairing_that_stops_the_link_and_loses_
     b.close().await;
 }
 
-async fn open(home: &Home) -> Result<(), LinksOpenError> {
+async fn open(home: &Home) -> Result<(), OpenError> {
     let links = Links::open(home.options()).await?;
     links.close().await;
     Ok(())
@@ -191,15 +191,15 @@ async fn stores_that_can_not_be_used_are_told_apart_and_left_alone() {
     let item = home.keys.load(&name).unwrap().unwrap();
 
     home.keys.remove(&name).unwrap();
-    assert_eq!(open(&home).await, Err(LinksOpenError::KeyMissing));
+    assert_eq!(open(&home).await, Err(OpenError::KeysMissing));
     let wrong = KeyItem::from_links_key(&home.profile_id, &[9; 32]);
     home.keys.save(&name, &wrong).unwrap();
-    let damaged = LinksOpenError::Storage(StorageFault::Damaged);
+    let damaged = OpenError::Storage(StorageFault::Damaged);
     assert_eq!(open(&home).await, Err(damaged));
     assert_eq!(fs::read(&database).unwrap(), good, "not one byte changes");
     home.keys.save(&name, &item).unwrap();
     home.keys.fail_with(Some(KeyStoreError::Locked));
-    let locked = LinksOpenError::KeyStore(KeyStoreError::Locked);
+    let locked = OpenError::KeyStore(KeyStoreError::Locked);
     assert_eq!(open(&home).await, Err(locked));
     home.keys.fail_with(None);
 

@@ -75,11 +75,11 @@ impl Member {
     /// Sends `author` a receipt that claims nothing has arrived, and waits for any resends.
     async fn ask_for_everything(&self, author: &Self) {
         author.flush(self).await;
-        let mut receipt = Receipt::default();
-        receipt.request = Some(ReceiptRequest {
+        let request = Some(ReceiptRequest {
             counter: u64::MAX,
             sequence: u64::MAX,
         });
+        let receipt = Receipt { request, ..Receipt::default() };
         let body = ReceiptMessage::Receipt(receipt).to_body([1; 16]);
         self.device.engine.send(body).await.unwrap();
         self.flush(author).await;

@@ -51,9 +51,6 @@ async fn history_supports_search_paging_and_local_deletion() {
         let page = engine.search("straße", Some(11), 4).await.unwrap();
         let page: Vec<u64> = page.iter().map(|hit| hit.message.position).collect();
         assert_eq!(page, [10, 9, 8, 7]);
-        let around = engine.messages_around(10, 2, 3).await.unwrap();
-        let around: Vec<u64> = around.iter().map(|message| message.position).collect();
-        assert_eq!(around, [8, 9, 10, 11, 12]);
     }
     b.engine.delete_message(30).await.unwrap();
     b.engine.delete_message(30).await.unwrap();

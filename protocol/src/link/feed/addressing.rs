@@ -24,7 +24,6 @@ pub struct Device {
 /// It wraps that request, so that an older desktop ignores it instead of sending it to the group.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum AddressedRequest {
     /// The only kind.
     #[non_exhaustive]

@@ -9,7 +9,6 @@ pub const ABILITIES: [&str; 2] = ["push", "wholeText"];
 
 /// A body from the desktop with its annotations, as one JSON object.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Annotated {
     /// The body.
     #[serde(flatten)]

@@ -128,7 +128,6 @@ pub struct Receipts {
 
 /// A phone's request about the messages of a group.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ConversationRequest {
     /// The group.
     pub group: String,
@@ -140,7 +139,6 @@ pub struct ConversationRequest {
 /// What a phone asks for. Doing it twice has the effect of doing it once.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum ConversationAction {
     /// Sends a text that answers a message. The payload's id becomes the id of the app message.
     Reply {
@@ -185,7 +183,6 @@ pub enum ConversationAction {
 /// A `msg` from the desktop that answers a [`ConversationRequest`].
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum ConversationAnswer {
     /// A reaction, edit or deletion can't be done.
     Declined {

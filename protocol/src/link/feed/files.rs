@@ -17,7 +17,6 @@ const ITEMS_MAX: usize = 5;
 /// What a phone needs to show and download the files of one message.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Files {
     /// The position of the message.
     pub position: u64,
@@ -48,7 +47,6 @@ pub struct Files {
 /// A file or folder at the top level of a transfer.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct FileItem {
     /// Its name, safe to show.
     pub name: String,
@@ -88,7 +86,6 @@ impl Files {
 /// The state of a transfer on the desktop. It has no progress, so it changes rarely.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum FileState {
     /// The desktop has the contents.
     Ready,
@@ -133,7 +130,6 @@ impl FileState {
 /// A `msg` from a phone about files.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum FileRequest {
     /// Offers files to a group. The payload's id becomes the id of the app message.
     #[non_exhaustive]
@@ -204,7 +200,6 @@ impl PhoneOffer {
 /// A `msg` from the desktop: the thumbnail that a phone asked for.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename = "thumbnail")]
-#[non_exhaustive]
 pub struct ThumbnailAnswer {
     /// The group.
     pub group: String,

@@ -9,7 +9,6 @@ pub const NOTIFICATIONS_KEY: &str = "notifications";
 /// From phone to desktop.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum NotificationRequest {
     /// A `state`: replaces the phone's subscription.
     Push {
@@ -30,7 +29,6 @@ pub enum NotificationRequest {
 /// From desktop to phone.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum NotificationAnswer {
     /// A `msg`: the answer to [`NotificationRequest::TestPush`].
     PushTested {
@@ -103,7 +101,6 @@ impl Drop for PushKeys {
 /// How much a notification shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum Show {
     /// The names and the text.
     Text,
@@ -118,7 +115,6 @@ pub enum Show {
 /// What became of an attempt to notify a phone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum PushOutcome {
     /// The service took the notification, which doesn't prove that the phone got it.
     Accepted,

@@ -11,7 +11,6 @@ const PART_BYTES_MAX: usize = LINK_BODY_BYTES_MAX - 1_024;
 /// A `msg` from a phone about a long text.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum TextRequest {
     /// Asks for one [`TextPart`].
     WholeText {
@@ -26,7 +25,6 @@ pub enum TextRequest {
 
 /// A `msg` from the desktop that answers [`TextRequest::WholeText`].
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TextPart {
     /// This is a field because Serde doesn't check the tag of a struct when it decodes one.
     #[serde(rename = "type")]

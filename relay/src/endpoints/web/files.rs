@@ -39,7 +39,6 @@ pub trait PhoneFiles: Send + Sync {
 
 /// A phone's request concerning one file transfer.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ChunkRequest {
     /// Asks how many chunks of the phone's upload are stored.
     Count,
@@ -53,7 +52,6 @@ pub enum ChunkRequest {
 
 /// The answer to a [`ChunkRequest`].
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ChunkAnswer {
     /// This many leading chunks are durable.
     Stored(u32),

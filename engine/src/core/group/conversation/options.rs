@@ -57,7 +57,7 @@ impl GroupOptions {
     /// Resets the options when the group ends, keeping only the user's receipt setting.
     pub(crate) fn wipe(&mut self) {
         let receipts = self.options.receipts;
-        *self = Self::restore(Options::NEW, Source::default());
+        *self = Self::restore(Options::default(), Source::default());
         self.options.receipts = receipts;
     }
 

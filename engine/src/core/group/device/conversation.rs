@@ -112,28 +112,9 @@ impl Device {
         Ok(self.act(&action, Attributes::default(), audience, now_ms)?)
     }
 
-    /// Replaces the text of a message that this device sent; `body` is its stored body. The edit
-    /// goes to the original recipients, inferred from the body's serial. Prefer
-    /// [`Engine::edit`](crate::Engine::edit), which also covers passed-on messages and those
-    /// without a serial.
-    ///
-    /// # Errors
-    ///
-    /// [`ConversationError::NotAuthor`], [`ConversationError::NotText`], or as
-    /// [`Device::handle_send`].
+    /// Replaces the text of a message that this device sent, for the members in `audience`. `body`
+    /// is its stored body.
     pub(crate) fn handle_edit(
-        &mut self,
-        target: MessageRef,
-        body: &[u8],
-        text: String,
-        now_ms: u64,
-    ) -> Result<(), ConversationError> {
-        let counter = counted(body).map_or(0, |(counter, _)| counter);
-        self.handle_edit_for(&self.peers.members_at(counter), target, body, text, now_ms)
-    }
-
-    /// Like [`Device::handle_edit`], but sends the edit to the members in `audience`.
-    pub(crate) fn handle_edit_for(
         &mut self,
         audience: &BTreeSet<SigningPublic>,
         target: MessageRef,
@@ -356,7 +337,6 @@ impl Device {
                 }
             }
             ReceiptMessage::Request(request) => self.peers.handle_request(member, request, now_ms),
-            _ => {}
         }
         Ok(())
     }

@@ -26,6 +26,7 @@ const MALFORMED: DeliveryIssue = DeliveryIssue::Unreadable(Unreadable::Malformed
 /// Blobs and the message handler.
 impl Device {
     /// Queues a blob that the relay delivered, to be processed when the machine is drained.
+    #[cfg(test)]
     pub(crate) fn handle_deliver(&mut self, session: SessionId, blob: u64, envelope: Vec<u8>) {
         let unwrapped = self.keyring().and_then(|keyring| keyring.open(&envelope));
         let outcome = unwrapped.unwrap_or_else(|| inbox::read(&envelope, &self.secrets().noise));

@@ -36,28 +36,7 @@ impl Device {
         self.handle_write(body, now_ms)
     }
 
-    /// Stores a message in the history of a group that never had another member. It is never sent.
-    /// It still uses up a sequence number, so that its id stays unique; sequence numbers follow the
-    /// clock and have gaps anyway.
-    ///
-    /// # Errors
-    ///
-    /// `payloadTooLarge`; `notMember` unless [`Device::is_group_of_one`]; `storage` when the
-    /// sequence numbers are used up.
-    pub(crate) fn handle_keep(
-        &mut self,
-        body: Vec<u8>,
-        now_ms: u64,
-    ) -> Result<MessageId, EngineError> {
-        self.check_size(&body)?;
-        match self.is_group_of_one() {
-            true => self.handle_write(body, now_ms),
-            false => Err(self.cx.lifecycle.not_member()),
-        }
-    }
-
-    /// Acts like [`Device::handle_keep`] in a group of one, and like [`Device::handle_send`]
-    /// otherwise.
+    /// Like [`Device::handle_send`], but in a group of one it only stores the message.
     ///
     /// # Errors
     ///

@@ -216,8 +216,7 @@ impl Device {
         self.sessions.listens_on(&self.cx, &self.relays, relay)
     }
 
-    /// The number of unprocessed blobs. The shell stops reading at
-    /// [`INBOX_WAITING_MAX`](crate::core::timing::INBOX_WAITING_MAX).
+    /// The number of unprocessed blobs.
     #[must_use]
     pub(crate) fn inbox_waiting(&self) -> usize {
         self.cx.inbox.waiting()
@@ -234,13 +233,6 @@ impl Device {
     pub(crate) fn last_heard_on(&self, member: &SigningPublic) -> Option<NoisePublic> {
         let member = self.cx.members.get(member)?;
         self.cx.outbox.heard_on(&member.keys.noise)
-    }
-
-    /// Whether some member answers on no active relay, so that even a home that was retired long
-    /// ago should be listened on.
-    #[must_use]
-    pub(crate) fn wants_fallback(&self) -> bool {
-        self.relays.wants_fallback(&self.cx)
     }
 
     /// Whether `relay` is owed a copy, may bring an answer, or is where a member is reached.

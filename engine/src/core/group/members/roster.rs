@@ -24,7 +24,6 @@ pub(in crate::core) type Listed = BTreeMap<SigningPublic, Member>;
 
 /// The key and name that this device trusts for a member, even if a later manifest differs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub(crate) struct Pin {
     /// The key and name in use.
     pub member: Member,

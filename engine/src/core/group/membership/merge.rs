@@ -118,7 +118,7 @@ impl Membership {
     }
 
     /// Whether a merge, or a query to an unconfirmed key, is pending.
-    #[must_use]
+    #[cfg(test)]
     pub(crate) fn is_unsatisfied(&self) -> bool {
         self.needed_merge(self.timer.now_ms).is_some()
     }

@@ -136,13 +136,6 @@ impl Peers {
         }
     }
 
-    /// Returns the members that this device knew when it sent the message with this counter.
-    pub(crate) fn members_at(&self, counter: u64) -> BTreeSet<SigningPublic> {
-        let peers = self.peers.iter();
-        let peers = peers.filter(|(_, peer)| peer.outgoing.was_member_at(counter));
-        peers.map(|(member, _)| *member).collect()
-    }
-
     /// Whether the history offer with this counter may have to be resent.
     pub(crate) fn may_resend_history(&self, members: &Members, counter: u64) -> bool {
         self.peers.iter().any(|(member, peer)| {

@@ -88,7 +88,6 @@ pub struct RelayState {
 
 /// Describes one recipient's queued copies that the relay hasn't accepted yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct WaitingCopies {
     /// The recipient, which may have been removed or be the admitter of a pending join.
     pub member: MemberId,

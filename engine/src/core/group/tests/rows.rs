@@ -107,7 +107,7 @@ pub(crate) struct Rows {
 impl Rows {
     /// Creates the rows of a device that has never been in a group.
     #[must_use]
-    pub(crate) const fn new(secrets: DeviceSecrets, name: DeviceName) -> Self {
+    pub(crate) fn new(secrets: DeviceSecrets, name: DeviceName) -> Self {
         Self {
             secrets,
             name,
@@ -134,7 +134,7 @@ impl Rows {
             pins: BTreeMap::new(),
             access: None,
             repair: None,
-            conversation: Conversation::NEW,
+            conversation: Conversation::default(),
             marks: BTreeMap::new(),
             relays: RelayList::NEW,
             prekeys: BTreeMap::new(),
@@ -438,7 +438,9 @@ impl Rows {
         self.prekeys.clear();
         self.repair = None;
         self.relays = RelayList::NEW;
-        self.conversation.wipe();
+        let receipts = self.conversation.options.receipts;
+        self.conversation = Conversation::default();
+        self.conversation.options.receipts = receipts;
         self.counted.clear();
         for state in self.deliveries.values_mut() {
             if *state == DeliveryState::Waiting {

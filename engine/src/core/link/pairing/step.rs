@@ -32,8 +32,6 @@ pub(crate) enum PairingEffect {
     /// Open a watch on a direction of the code's mailbox and report by
     /// [`super::LinkPairing::handle_watch`].
     OpenWatch(Direction),
-    /// Close it.
-    CloseWatch(Direction),
     /// The pairing moved on: see [`super::LinkPairing::view`].
     Changed,
     /// The link that this step's [`LinkChange::LinkAdded`] wrote begins: build its machine.

@@ -91,7 +91,6 @@ impl Half {
                     request,
                 } => self.requests.push_back((mailbox, id, request)),
                 PairingEffect::OpenWatch(_) => self.is_watching = true,
-                PairingEffect::CloseWatch(_) => self.is_watching = false,
                 PairingEffect::Changed => {}
                 PairingEffect::Begin => self.has_begun = true,
                 PairingEffect::Withdraw => self.is_withdrawn = true,

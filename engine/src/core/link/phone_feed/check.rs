@@ -18,7 +18,6 @@ const POSITION_MAX: u64 = 1 << 40;
 
 /// A stored message that a phone holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Current {
     /// Its [`tag`].
     pub tag: u32,

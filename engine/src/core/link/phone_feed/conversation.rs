@@ -6,7 +6,6 @@ use super::{Refusal, Standing};
 
 /// What to do about a [`ConversationRequest`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Verdict {
     /// Do it.
     Do,

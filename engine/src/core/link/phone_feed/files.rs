@@ -7,7 +7,6 @@ use super::{Action, Refusal, Standing};
 
 /// What a phone's request about files asks of a group that it sees.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileAction {
     /// Send an offer under the id of the phone's message. The chunks follow over HTTP.
     Offer(TransferSeed, Box<FileOffer>),

@@ -159,11 +159,10 @@ fn a_device_that_was_asleep_is_unconfirmed_where_it_may_claim_and_offered_to_be_
     rig.run();
     let condition = rig.b.link().condition();
     assert!(condition.unconfirmed_since_ms.is_some());
-    assert!(!condition.is_unpair_offered(rig.now_ms));
-    assert!(condition.is_unpair_offered(rig.now_ms + 7 * DAY_MS));
     rig.advance(8 * DAY_MS);
     rig.restart(Role::B);
-    assert!(rig.b.link().condition().is_unpair_offered(rig.now_ms));
+    let since_ms = rig.b.link().condition().unconfirmed_since_ms;
+    assert_eq!(since_ms, condition.unconfirmed_since_ms);
 }
 
 #[test]

@@ -15,7 +15,6 @@ pub(super) const UNKNOWN_OFFER: &str = "unknown offer type";
 
 /// Why files weren't transferred by a short code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileFailure {
     /// The recipient declined the offer, or takes only texts.
     Declined,

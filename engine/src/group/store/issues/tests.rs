@@ -88,7 +88,7 @@ fn flood_keeps_its_count_and_pushes_no_other_issue_out() {
     assert!(store.issue_count().unwrap() <= 10_000);
     assert_eq!(counts(&store, 2), (15_000, 2, 1));
     assert_eq!(counts(&store, 1), (15_002, 0, 1));
-    let listed = store.individual_issues(None, 9).unwrap();
+    let listed = store.unattributed_issues(None, 9).unwrap();
     let listed: Vec<_> = listed.into_iter().map(|stored| stored.issue).collect();
     assert_eq!(listed, [DeliveryIssue::DeviceCopied]);
 

@@ -32,8 +32,6 @@ pub(crate) struct History {
     pub(crate) requests: u64,
     /// Whether the quiet end came.
     pub(crate) is_settled: bool,
-    /// What is told of it, when a history goes wrong.
-    pub(crate) told: String,
 }
 
 impl History {

@@ -215,7 +215,6 @@ impl Device {
                 self.connection.requests.push_back(Request::Upload);
                 Flow::Opening
             }
-            _ => return Err(format!("the model doesn't know {task:?}")),
         };
         self.attempt = Some((task, flow));
         Ok(())

@@ -9,7 +9,6 @@ use tokio_rustls::rustls;
 
 /// Why a bucket can't be used. It never repeats the service's words, which name objects and keys.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
-#[non_exhaustive]
 pub enum BucketError {
     /// The `AWS_` variables contradict each other or are incomplete.
     #[error("the bucket's AWS_ variables are incomplete or invalid")]

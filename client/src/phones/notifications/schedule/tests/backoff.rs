@@ -1,7 +1,7 @@
 //! Simulated days of chat, and the pauses after unopened and refused notifications.
 
 use rand_chacha::ChaCha8Rng;
-use rand_core::{Rng as _, SeedableRng as _};
+use rand_core::SeedableRng as _;
 
 use super::*;
 

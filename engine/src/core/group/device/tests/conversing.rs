@@ -59,12 +59,11 @@ fn confirm_without_receipts(post: &mut Post) {
 }
 
 fn receipt(ranges: Vec<CounterRange>, counter: u64) -> Vec<u8> {
-    let mut receipt = Receipt::default();
-    receipt.ranges = ranges;
-    receipt.request = Some(ReceiptRequest {
+    let request = Some(ReceiptRequest {
         counter,
         sequence: u64::MAX,
     });
+    let receipt = Receipt { ranges, request, ..Receipt::default() };
     ReceiptMessage::Receipt(receipt).to_body([1; 16])
 }
 
@@ -154,8 +153,14 @@ fn only_deletions_are_resent_from_before_a_member_joined() {
         author,
         id: row.app_id.unwrap(),
     };
+    let audience = rig
+        .device
+        .members()
+        .iter()
+        .map(|of| of.keys.signing)
+        .collect();
     rig.device
-        .handle_edit(target, &row.body, "new".to_owned(), START_MS)
+        .handle_edit(&audience, target, &row.body, "new".to_owned(), START_MS)
         .unwrap();
     let handle = MessageHandle {
         position: 9,
@@ -200,9 +205,15 @@ fn edit_first(post: &mut Post) {
         author,
         id: row.app_id.unwrap(),
     };
+    let audience = rig
+        .device
+        .members()
+        .iter()
+        .map(|of| of.keys.signing)
+        .collect();
     let edited = rig
         .device
-        .handle_edit(target, &row.body, "new".to_owned(), START_MS);
+        .handle_edit(&audience, target, &row.body, "new".to_owned(), START_MS);
     edited.unwrap();
 }
 

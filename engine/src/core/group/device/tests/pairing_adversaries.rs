@@ -163,7 +163,7 @@ fn manifest_buffer_before_admission_is_bounded() {
         let envelope = rig.new_envelope_from(&outsider, MessageTag::GroupManifest, &body);
         rig.deliver(&envelope);
     }
-    let max = crate::core::group::membership::BUFFERED_MANIFESTS_MAX;
+    let max = crate::core::group::membership::bound::BUFFERED_MANIFESTS_MAX;
     assert_eq!(rig.store.buffered.len(), max);
     accept_first(&mut post, 0);
     assert_eq!(post.rigs[1].device.status(), Status::Member);

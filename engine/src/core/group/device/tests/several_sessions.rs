@@ -381,7 +381,8 @@ fn with_retired_home(since_ms: u64) -> Reader {
     let answer = ControlMessage::Copies(answer).encode(&mut reader.rig.rng);
     let answer = reader.seal(2, MessageTag::Sync, &answer);
     reader.receive(ON_SERVER, &answer);
-    assert!(!reader.rig.device.wants_fallback() && !reader.rig.device.needs_relay(HOME));
+    let device = &reader.rig.device;
+    assert!(!device.relays.wants_fallback(&device.cx) && !device.needs_relay(HOME));
     reader
 }
 

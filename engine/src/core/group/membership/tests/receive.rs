@@ -4,9 +4,8 @@ use sealpost_protocol::limit::MANIFEST_VERSION_MAX;
 use sealpost_protocol::manifest::{GroupId, Manifest, SignedManifest};
 
 use super::super::bound::{BUFFERED_BY_ADMITTER_MAX, BUFFERED_MANIFESTS_MAX, PARKED_MAX};
-use super::super::{
-    IssueError, ManifestRefused, Membership, MembershipEffect, has_room_before_anchor, is_anchor,
-};
+use super::super::receive::ManifestRefused;
+use super::super::{IssueError, Membership, MembershipEffect, has_room_before_anchor, is_anchor};
 use super::{
     HOUR_MS, NOW_MS, Person, drained_sends, founded, joined, listed, manifest, take, take_at,
 };

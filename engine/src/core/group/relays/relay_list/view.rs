@@ -11,7 +11,6 @@ use crate::core::status::Connection;
 
 /// One relay, as the code that dials and pushes needs to know it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub(crate) struct RelayRoute {
     /// The key that identifies the relay.
     pub key: NoisePublic,
@@ -55,7 +54,6 @@ impl RelayRoute {
 
 /// What a relay may be used for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub(crate) enum RelayRole {
     /// The relay carries everything.
     Active,
