@@ -23,7 +23,7 @@ pub enum Build<'a> {
     /// This checkout.
     #[default]
     Current,
-    /// Release 0.3, which `scripts/bench` puts beside the benchmark.
+    /// The baseline, which `scripts/bench` puts beside the benchmark.
     Release,
     /// The programs in a folder, given by its absolute path.
     Folder(&'a Path),

@@ -1,4 +1,4 @@
-//! `make bench NAME=relay`: compares the relay with release 0.1 and other durable queues in one
+//! `make bench NAME=relay`: compares the relay with the baseline and other durable queues in one
 //! run.
 //!
 //! [`load`] and [`cell`] generate the load, [`peer`] has the network clients, and [`local`] the
@@ -17,7 +17,7 @@
 //! | `MARKDOWN` | a file that also gets the tables | none |
 //!
 //! `ROUNDS=1 SIZES=300 IN_FLIGHT=64 make bench NAME=relay` takes about a minute.
-//! `make bench NAME=regression` compares only the relay and release 0.1, and installs no other
+//! `make bench NAME=regression` compares only the relay and the baseline, and installs no other
 //! queue.
 //!
 //! # Fairness

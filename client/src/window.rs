@@ -304,7 +304,7 @@ pub struct TrayAddressee {
     pub id: String,
     /// Its name, with those of its computer and its group where they tell devices apart.
     pub label: String,
-    /// Whether it can't be chosen, because its computer may run an older release.
+    /// Whether it can't be chosen, because its computer may need an update.
     pub is_outdated: bool,
 }
 

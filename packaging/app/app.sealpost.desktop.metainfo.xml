@@ -52,6 +52,7 @@
     <content_attribute id="social-chat">intense</content_attribute>
   </content_rating>
   <releases>
+    <release version="0.5.0" date="2027-01-09" type="development"/>
     <release version="0.4.0" date="2027-01-03" type="development"/>
     <release version="0.3.0" date="2026-12-30" type="development"/>
     <release version="0.2.0" date="2026-12-26" type="development"/>

@@ -12,7 +12,6 @@ const stateKeys: Record<Protection["state"], string> = {
   waiting: "protection-waiting",
   tooOld: "protection-too-old",
   unconfirmed: "protection-unconfirmed",
-  off: "protection-off",
   silent: "protection-silent",
 };
 

@@ -130,7 +130,7 @@ describe("an edit", () => {
     const page = await open(CHAT);
     await message(page, 5).waitFor();
     await page.keyboard.press("ArrowUp");
-    expect(await words(at(page, "keepers"))).toMatch(/^Jonas runs an older version/);
+    expect(await words(at(page, "keepers"))).toMatch(/^Jonas may need an update/);
     await page.keyboard.press("Escape");
     await page.keyboard.type("A draft");
     await choose(page, 5, "menu-edit");

@@ -66,7 +66,7 @@ describe("a server", () => {
     await at(page, "access-token").fill(TOKEN);
     await page.keyboard.press("Enter");
     await expect.poll(() => textOf(page, "connection")).toBe("Connected through private.example.org");
-    expect(await textOf(page, "old-members")).toContain("Pixel 9 runs an older version");
+    expect(await textOf(page, "old-members")).toContain("Pixel 9 needs an update");
     await press("retire-relay", "confirm-go")(page);
     await page.locator('[data-state="retired"]:focus').waitFor();
     await expect.poll(() => textOf(page, "relay-event")).toBe("This device retired the server private.example.org");

@@ -1,4 +1,4 @@
-//! Measures how long `sealpost send` takes, with and without a holder, beside release 0.2.
+//! Measures how long `sealpost send` takes, with and without a holder, beside the baseline.
 //!
 //! Usage: `bench-send OLD_PROGRAM`. Each variant has its own group of two on one relay, and the
 //! variants take turns. A time runs from starting the process to its exit, which follows the
@@ -31,7 +31,7 @@ fn main() -> anyhow::Result<()> {
     let (new, relay) = (Program::Client.built()?, RelayProcess::start()?);
     let mut variants = Vec::new();
     for (name, program) in [
-        ("release 0.2", &old),
+        ("baseline", &old),
         ("no holder", &new),
         ("with a holder", &new),
     ] {
@@ -66,7 +66,7 @@ fn main() -> anyhow::Result<()> {
         let (median, p95) = (times[ROUNDS / 2], times[ROUNDS * 95 / 100]);
         let ratio = median / *reference.get_or_insert(median);
         say(&format!(
-            "{name:14} median {median:5.1} ms   p95 {p95:5.1} ms   {ratio:.2} of release 0.2"
+            "{name:14} median {median:5.1} ms   p95 {p95:5.1} ms   {ratio:.2} of the baseline"
         ));
     }
     Ok(())

@@ -111,7 +111,7 @@ fn ratios(results: &Results, ours: (System, Load), theirs: (System, Load)) -> Ve
         .collect()
 }
 
-/// The relay may be 5 % slower than release 0.1. One load varies by more than that, so each goal
+/// The relay may be 5 % slower than the baseline. One load varies by more than that, so each goal
 /// is the median over all rounds and depths of one size.
 fn release_goals(results: &Results) -> Vec<Goal> {
     let rows = [
@@ -130,7 +130,7 @@ fn release_goals(results: &Results) -> Vec<Goal> {
                 .filter(|(system, load)| *system == ours && load.bytes == bytes)
                 .flat_map(|(_, load)| ratios(results, (ours, *load), (theirs, *load)))
                 .collect();
-            let text = format!("relay / release 0.1, {name}, {}", size_name(bytes));
+            let text = format!("relay / baseline, {name}, {}", size_name(bytes));
             goals.push(Goal::at_least(text, 0.95, 1.0, median(&ratios)));
         }
     }

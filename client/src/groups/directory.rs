@@ -223,7 +223,7 @@ mod tests {
     }
 
     impl Household {
-        /// Laptop and Büro each have an iPhone. Attic runs an older release.
+        /// Laptop and Büro each have an iPhone. Attic needs an update.
         fn new() -> Self {
             let mut directory = Directory::default();
             let mut add = |name: &str, phones: &[(&str, Option<u64>)], is_outdated| {

@@ -204,6 +204,8 @@ async fn stand_by_as_older_member(world: &mut World) {
     world.take_as(0, Step::DeleteFile).await;
     world.take_as(0, Step::Text).await;
     let older = &world.older.as_ref().unwrap().device;
+    assert_eq!(older.history().await.0, [""; 0]);
+    older.announce_without(0).await;
     older.until_received(1).await;
     let (message, version) = (5, 0);
     let for_everyone = Marker { message, version };

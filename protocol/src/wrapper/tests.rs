@@ -7,7 +7,7 @@ use crate::limit::{BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX, KEY_BYTES, PREKEY_BYTES
 use crate::vectors;
 use crate::vectors::system_rng;
 
-/// What a relay of release 0.1 accepts above its body limit.
+/// What every relay accepts above its body limit.
 const RELAY_ALLOWANCE_BYTES: usize = 464;
 
 fn vector(name: &str) -> Vec<u8> {

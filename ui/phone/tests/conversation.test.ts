@@ -219,7 +219,7 @@ describe("the phone", () => {
     await page.getByTestId("delete-for-me").tap();
     expect(await scene.desktop.hearBody("delete")).toMatchObject({ position: 1 });
     await act("mine", "delete");
-    await scene.sees("outdated", "Attic runs an older version");
+    await scene.sees("outdated", "Attic may need an update");
     await page.getByTestId("delete-for-everyone").tap();
     expect(await scene.desktop.hearBody("deleteForEveryone")).toMatchObject({ position: 2 });
   });

@@ -100,6 +100,7 @@ export function sampleMemberIssues(group: GroupView, nowMs: number): IssueView[]
     ["memberClock", { days: 70, direction: "behind", count: 0 }],
     ["memberMissed", { count: 1 }],
     ["memberHeld", { count: 0, reporter: group.members[1]?.id ?? "" }],
+    ["memberOutdated", { count: 0 }],
   ];
   return kinds.map(([code, args], index) => ({
     group: group.id,

@@ -159,7 +159,7 @@ function base(screen: AppView["screen"], language: string): AppView {
     network: { state: "idle", relays: [] },
     phones: noPhones,
     codes: noCodes,
-    versions: { app: "0.1.0", transport: 1, endToEnd: 1 },
+    versions: { app: "0.5.0", transport: 1, endToEnd: 1 },
     language,
     hasTray: true,
     settings,

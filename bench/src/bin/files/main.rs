@@ -1,5 +1,5 @@
 //! `make bench NAME=files`: files from one command line to another through a relay on loopback,
-//! beside release 0.3, and beside croc and magic-wormhole through their own relays.
+//! beside the baseline, and beside croc and magic-wormhole through their own relays.
 //!
 //! A time runs from starting the sender until sender and recipients have exited. Relays run and
 //! devices are paired beforehand; the source is in the page cache, and the disk is synced before
@@ -30,7 +30,7 @@ const MIB: u64 = 1 << 20;
 /// A variant that is this many times slower than its tool's best isn't repeated.
 const HOPELESS: f64 = 2.0;
 
-/// How many times as long as release 0.3 a transfer may take.
+/// How many times as long as the baseline a transfer may take.
 const RELEASE_RATIO_MAX: f64 = 1.1;
 
 const CASES: [&str; 9] = [
@@ -104,7 +104,7 @@ impl Variant {
     fn name(&self) -> String {
         let tool = match self.tool {
             Tool::Sealpost => "sealpost",
-            Tool::Release => "sealpost 0.3",
+            Tool::Release => "baseline",
             Tool::Croc => "croc",
             Tool::Wormhole => "wormhole",
             Tool::SyncedCopies => "two synced copies",
@@ -256,9 +256,9 @@ fn compare(
 fn compare_with_release(own: f64, release: f64) -> Option<&'static str> {
     let ratio = own / release;
     say(&format!(
-        "  Sealpost takes {ratio:.2} times as long as release 0.3 (limit {RELEASE_RATIO_MAX})"
+        "  Sealpost takes {ratio:.2} times as long as the baseline (limit {RELEASE_RATIO_MAX})"
     ));
-    (ratio > RELEASE_RATIO_MAX).then_some("over 10 % slower than release 0.3")
+    (ratio > RELEASE_RATIO_MAX).then_some("over 10 % slower than the baseline")
 }
 
 fn five_recipients(source: &Source, rounds: u64) -> anyhow::Result<Vec<&'static str>> {
@@ -280,7 +280,7 @@ fn five_recipients(source: &Source, rounds: u64) -> anyhow::Result<Vec<&'static 
             }
         }
     }
-    for (name, seconds) in [("sealpost", &own), ("sealpost 0.3", &release)] {
+    for (name, seconds) in [("sealpost", &own), ("baseline", &release)] {
         say(&format!("  {name:32} {}", times(seconds, 5 * source.bytes)));
     }
     let ratio = uploaded as f64 / source.bytes as f64;

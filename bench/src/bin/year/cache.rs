@@ -1,4 +1,4 @@
-//! The profiles that release 0.3 builds once, and the check that a profile holds all of them.
+//! The profiles that the baseline builds once, and the check that a profile holds all of them.
 //!
 //! A folder is named after its number of photos. It holds a stored [`Pair`], and the photos at the
 //! paths that the profiles remember. Delete it after a change to what the profiles contain.
@@ -48,7 +48,7 @@ impl Cache {
             if folder.exists() {
                 fs::remove_dir_all(&folder)?;
             }
-            build(&folder, photos).context("release 0.3 couldn't build the profiles")?;
+            build(&folder, photos).context("the baseline couldn't build the profiles")?;
             fs::write(folder.join(COMPLETE), "")?;
         }
         Pair::load(&folder, version)

@@ -17,7 +17,7 @@ const PHOTOS_PER_GROUP: u32 = 100;
 /// The daemons get this many photos at a time.
 const BATCH_PHOTOS: usize = 50;
 
-/// Runs `send --group NAME` for the newest of the groups that release 0.3 has created.
+/// Runs `send --group NAME` for the newest of the groups that the baseline has created.
 pub(crate) fn send_among_groups(trial: &Trial<'_>) -> Result<Vec<Sample>> {
     let mut pair = trial.cache.pair(0, Version::Release)?;
     let (groups, relay) = (

@@ -1,7 +1,7 @@
-//! `make bench NAME=year`: what a profile costs after a year of photos and texts, beside release
-//! 0.3. It fails on a missed goal.
+//! `make bench NAME=year`: what a profile costs after a year of photos and texts, beside the
+//! baseline. It fails on a missed goal.
 //!
-//! Usage: `bench-year CACHE`. Release 0.3 builds a sender's and a recipient's profile with 5,000
+//! Usage: `bench-year CACHE`. The baseline builds a sender's and a recipient's profile with 5,000
 //! small photos and 50,000 texts, and two with a tenth of that, once into the folder `CACHE`. Each
 //! version then works on its own copy, which this version upgrades at its first start.
 //!

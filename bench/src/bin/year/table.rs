@@ -48,8 +48,8 @@ impl Column {
 impl fmt::Display for Column {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.pad(match (self.version, self.size) {
-            (Version::Release, Size::Tenth) => "0.3, tenth",
-            (Version::Release, Size::Full) => "0.3, full",
+            (Version::Release, Size::Tenth) => "baseline, tenth",
+            (Version::Release, Size::Full) => "baseline, full",
             (Version::Current, Size::Tenth) => "now, tenth",
             (Version::Current, Size::Full) => "now, full",
         })
@@ -113,7 +113,7 @@ impl Row {
             Goal::AtMost(limit) => (own <= limit, format!("limit {limit}")),
             Goal::Flat => ratio(figure(Version::Current, Size::Tenth)?, "tenth", GROWTH_MAX),
             Goal::ShareOfRelease(limit) => {
-                ratio(figure(Version::Release, Size::Full)?, "0.3", limit)
+                ratio(figure(Version::Release, Size::Full)?, "baseline", limit)
             }
         })
     }

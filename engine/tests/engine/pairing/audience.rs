@@ -79,7 +79,10 @@ impl Member {
             counter: u64::MAX,
             sequence: u64::MAX,
         });
-        let receipt = Receipt { request, ..Receipt::default() };
+        let receipt = Receipt {
+            request,
+            ..Receipt::default()
+        };
         let body = ReceiptMessage::Receipt(receipt).to_body([1; 16]);
         self.device.engine.send(body).await.unwrap();
         self.flush(author).await;

@@ -14,7 +14,7 @@ pub struct Device {
     /// For a phone, the name of its computer, which can read what the phone gets.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub computer: Option<String>,
-    /// Whether it can't be addressed, because its computer may run an older release.
+    /// Whether it can't be addressed, because its computer may need an update.
     #[serde(skip_serializing_if = "core::ops::Not::not")]
     pub is_outdated: bool,
 }

@@ -21,7 +21,10 @@ fn kept_prekey_opens_the_waiting_wrapper_and_wraps_the_unsent_text() -> Result<(
         assert!(is_wrapped(&under_way.on_relay)?, "{kept:?}");
         assert!(!is_wrapped(&under_way.in_outbox)?, "{kept:?}");
 
-        // The phone stays off, so it can't announce its prekey again.
+        // The phone stays off, so it can announce neither its prekey again nor an update.
+        if !kept.is_since("0.4.0") {
+            continue;
+        }
         laptop.run_well(&["group", "relay", &relay.address()?, "--group", GROUP])?;
         laptop.run_well(&["send", "Later", "--group", GROUP, "--wait", "50"])?;
         assert!(is_wrapped(&under_way.in_outbox)?, "{kept:?}");

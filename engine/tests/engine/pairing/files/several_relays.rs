@@ -106,20 +106,6 @@ async fn group(home: RelayAddress) -> (Member, Member) {
     (a, b)
 }
 
-/// Like [`group`], but the second member has announced that it uses only `home`.
-async fn group_with_old_member(home: RelayAddress) -> (Member, Member) {
-    let (a, old) = group(home).await;
-    let lacking = Capabilities::SEVERAL_RELAYS | Capabilities::REPAIR;
-    until_quiet(&[&a.device.engine, &old.device.engine]).await;
-    old.device.announce_without(lacking).await;
-    until_async("the announcement arrives", async || {
-        let announced = a.device.engine.capabilities().await.unwrap();
-        announced.values().all(|of| of.features & lacking == 0)
-    })
-    .await;
-    (a, old)
-}
-
 async fn two_relays() -> (TestRelay, TestRelay) {
     let start = |byte| {
         TestRelay::builder()
@@ -209,36 +195,23 @@ async fn member_uploads_again_to_the_relay_that_the_requester_uses() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn upload_goes_to_home_while_a_member_uses_only_that() {
-    let (home, server) = two_relays().await;
-    let (a, old) = group_with_old_member(home.address()).await;
-    a.device
-        .engine
-        .add_server(server.address(), None)
-        .await
-        .unwrap();
-    a.approve(&server.address()).await;
-    a.upload(b"plan").await;
-    let position = old.arrival(1).await;
-    old.save(position).await;
-    old.assert_saved(position, b"plan").await;
-}
+async fn file_waits_until_its_recipient_is_updated() {
+    let home = TestRelay::builder().start().await;
+    let (a, b) = group(home.address()).await;
+    until_quiet(&[&a.device.engine, &b.device.engine]).await;
+    b.device.announce_without(Capabilities::ADDRESSING).await;
+    until_async("the announcement arrives", async || {
+        let mut announced = a.device.engine.capabilities().await.unwrap().into_values();
+        announced.all(|of| !of.is_current())
+    })
+    .await;
+    let sent = a.upload(b"plan").await;
+    let mut backlogs = a.device.engine.backlogs(None).await.unwrap();
+    assert_eq!(backlogs.pop_first().unwrap().1.in_outbox, [sent]);
+    assert_eq!(b.device.engine.message_count().await, Ok(0));
 
-#[tokio::test(flavor = "multi_thread")]
-async fn upload_is_repeated_when_an_old_members_relay_returns() {
-    let (mut home, server) = two_relays().await;
-    let (a, old) = group_with_old_member(home.address()).await;
-    let engine = &a.device.engine;
-    engine.add_server(server.address(), None).await.unwrap();
-    a.approve(&server.address()).await;
-    home.stop().await;
-    let sent = a.try_send(b"plan").await.unwrap();
-    until_relay_holds(&server, 1).await;
-
-    home.resume().await;
-    a.until(sent, State::Done).await;
-    until_relay_holds(&home, 1).await;
-    let position = old.arrival(1).await;
-    old.save(position).await;
-    old.assert_saved(position, b"plan").await;
+    b.device.announce_without(0).await;
+    let position = b.arrival(1).await;
+    b.save(position).await;
+    b.assert_saved(position, b"plan").await;
 }

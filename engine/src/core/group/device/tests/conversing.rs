@@ -63,7 +63,11 @@ fn receipt(ranges: Vec<CounterRange>, counter: u64) -> Vec<u8> {
         counter,
         sequence: u64::MAX,
     });
-    let receipt = Receipt { ranges, request, ..Receipt::default() };
+    let receipt = Receipt {
+        ranges,
+        request,
+        ..Receipt::default()
+    };
     ReceiptMessage::Receipt(receipt).to_body([1; 16])
 }
 

@@ -2,6 +2,7 @@
 
 mod clocks;
 mod network;
+mod outdated;
 mod wrapped;
 
 use sealpost_protocol::frame::Refusal;
@@ -256,19 +257,6 @@ fn retired_relay_gets_the_copies_of_a_member_that_is_off() {
     (network.relays[0].behaviour, network.blobs_per_tick) = (Behaviour::Works, usize::MAX);
     network.run(1);
     assert!(network.has_all_arrived());
-}
-
-#[test]
-fn old_member_is_served_on_home_and_nothing_is_kept() {
-    let mut network = Network::with_second(Announces::OneRelay);
-    network.blobs_per_tick = 0;
-    network.send();
-    network.run(10);
-    assert_eq!(network.unconfirmed(), 0);
-    assert_eq!(
-        network.relays.map(|relay| relay.inboxes[1].len()),
-        [0, 0, 1]
-    );
 }
 
 #[test]

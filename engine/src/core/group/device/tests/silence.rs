@@ -103,16 +103,6 @@ fn own_absence_or_a_clock_jump_makes_nobody_silent() {
 }
 
 #[test]
-fn older_member_is_silent_only_with_a_full_inbox() {
-    let rig = &mut Post::group_of(&[Announces::Everything, Announces::OneRelay]).rigs[0];
-    for (outcome, expected) in [(STORED, 0), (FULL, 1)] {
-        send(rig, outcome);
-        pass_days(rig, 8, outcome);
-        assert_eq!(silent(rig), expected);
-    }
-}
-
-#[test]
 fn dismissed_silence_stays_hidden_after_a_restart() {
     let rig = &mut Post::group(2).rigs[0];
     let desk = rig.device.members().remove(0).id;

@@ -37,6 +37,7 @@ fn copies_that_were_queued_before_the_upgrade_arrive_in_order() {
             rig.store.commit(step.changes);
         }
         post.restart(0);
+        post.upgrade(1);
         assert_eq!(post.rigs[1].bodies(), [b"one", b"two"], "{announces:?}");
     }
 }

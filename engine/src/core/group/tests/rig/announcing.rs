@@ -12,6 +12,8 @@ pub(crate) enum Announces {
     Nothing,
     /// Neither a prekey nor any feature that needs kept copies.
     OneRelay,
+    /// Everything but addressing.
+    NoAddressing,
     Everything,
 }
 
@@ -21,8 +23,8 @@ const NEEDS_KEPT_COPIES: u64 = Capabilities::SEVERAL_RELAYS
     | Capabilities::ADDRESSING;
 
 impl Rig {
-    /// Returns what reaches this device of a blob from `from`. Where either announces less than
-    /// everything, queries, answers and lists of relays are lost, and announcements are reduced.
+    /// Returns what reaches this device of a blob from `from`, whose announcements are reduced. What
+    /// either of them doesn't understand is lost.
     pub(crate) fn filter_from(&mut self, from: &Self, blob: Vec<u8>) -> Option<Vec<u8>> {
         let announces = self.announces.min(from.announces);
         if announces == Announces::Everything {
@@ -33,10 +35,14 @@ impl Rig {
         };
         match Body::decode(&opened.body).kind {
             BodyKind::Control(ControlMessage::Announcement(mut stated))
-                if announces == Announces::OneRelay =>
+                if announces != Announces::Nothing =>
             {
-                stated.capabilities.features &= !NEEDS_KEPT_COPIES;
-                stated.prekey = None;
+                stated.capabilities.features &= !match from.announces {
+                    Announces::Everything => 0,
+                    Announces::NoAddressing => Capabilities::ADDRESSING,
+                    Announces::OneRelay | Announces::Nothing => NEEDS_KEPT_COPIES,
+                };
+                stated.prekey.take_if(|_| announces == Announces::OneRelay);
                 let body = ControlMessage::Announcement(stated).encode(&mut self.rng);
                 let (author, at_ms) = (&from.store.secrets, opened.timestamp_ms);
                 Some(self.envelope_from(author, opened.tag, opened.sequence, at_ms, &body))
@@ -45,19 +51,21 @@ impl Rig {
                 ControlMessage::Announcement(_)
                 | ControlMessage::Copies(_)
                 | ControlMessage::Relays(_),
-            ) => None,
+            ) if announces != Announces::NoAddressing => None,
             _ => Some(blob),
         }
     }
 
     /// Lets the device announce everything, and leaves it the rows that an earlier release would
-    /// have stored: no prekeys, marks, relay list or kept copies. Restart it afterwards.
+    /// have stored, which for one relay have no prekeys, marks or kept copies. Restart it afterwards.
     pub(crate) fn upgrade(&mut self) {
         let rows = &mut *self.store;
-        if std::mem::replace(&mut self.announces, Announces::Everything) == Announces::Nothing {
-            rows.pins.clear();
-        }
         rows.pins.values_mut().for_each(|pin| pin.sent = None);
+        match std::mem::replace(&mut self.announces, Announces::Everything) {
+            Announces::Nothing => rows.pins.clear(),
+            Announces::OneRelay => {}
+            Announces::NoAddressing | Announces::Everything => return,
+        }
         (rows.prekeys, rows.marks, rows.relays, rows.repair) = Default::default();
         (rows.bodies, rows.entries) = Default::default();
     }

@@ -250,7 +250,7 @@ fn member_that_announces_itself_after_more_than_30_days_gets_what_it_missed() {
     let early = write(&mut network, 0, "kept");
     lose_a_month(&mut network);
     set_all(&mut network, Behaviour::Discards);
-    write(&mut network, 0, "not kept");
+    write(&mut network, 0, "parked");
     assert!(is_on_relay(&network, &early), "it may confirm nothing");
 
     set_all(&mut network, Behaviour::Works);
@@ -258,7 +258,7 @@ fn member_that_announces_itself_after_more_than_30_days_gets_what_it_missed() {
     network.rigs[1].store.conversation.options.receipts = Receipts::Off;
     network.restart(1);
     network.run(20);
-    assert_eq!(received(&network), ["kept", "not kept"]);
+    assert_eq!(received(&network), ["kept", "parked"]);
 }
 
 #[test]
