@@ -39,7 +39,9 @@ export function contentMenu(desk: Desk, group: string, message: MessageView, tar
 export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
   const { id, status } = group;
   if (isJoining(group))
-    return [{ id: "cancel-join", label: t("join-cancel"), run: command(desk, () => desk.api.wordsDifferent({ group: id })) }];
+    return [
+      { id: "cancel-join", label: t("join-cancel"), run: command(desk, () => desk.api.wordsDifferent({ group: id })) },
+    ];
   const inGroup = (action: Desk["groupAction"]) => (): void => {
     desk.openGroup(id);
     desk.groupAction = action;

@@ -3,4 +3,4 @@
 /**
  * Whether messages have forward secrecy. They are end-to-end encrypted in every state.
  */
-export type ProtectionState = "protected" | "waiting" | "tooOld" | "unconfirmed" | "off" | "unknown";
+export type ProtectionState = "protected" | "waiting" | "tooOld" | "unconfirmed" | "unknown";

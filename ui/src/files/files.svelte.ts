@@ -154,7 +154,8 @@ export class Files {
     }
     const text = await this.attach(ask, target);
     if (text === null || target === null) return;
-    if (charactersOver(text, group?.maxBodyBytes ?? 0) > 0) await this.attach(() => this.#api.attachText({ text }), target);
+    if (charactersOver(text, group?.maxBodyBytes ?? 0) > 0)
+      await this.attach(() => this.#api.attachText({ text }), target);
     else this.#open(target).caption = text;
   }
 
@@ -293,8 +294,10 @@ export class Files {
   async #sendText(outgoing: Outgoing, audience: Audience): Promise<void> {
     const { group, caption } = outgoing;
     const replyTo = this.replyOf(outgoing)?.position ?? null;
-    outgoing.failure = await sendText(this.#api, { group, text: caption, replyTo }, audience)
-      .then(() => null, asAppError);
+    outgoing.failure = await sendText(this.#api, { group, text: caption, replyTo }, audience).then(
+      () => null,
+      asAppError,
+    );
   }
 
   async #sendAttachments(outgoing: Outgoing, audience: Audience): Promise<void> {

@@ -39,7 +39,8 @@ export class Outgoing extends Attachments {
     const sending = this.#api.sendAttachments({ ...args, replyTo, to: to.length > 0 ? to : null });
     const { sent, error } = await sending.catch((thrown: unknown) => ({ sent: [], error: asAppError(thrown) }));
     // A choice that can't be stored is only asked for again.
-    if (hasChosen && sent.length > 0) await this.#api.setKeepsLocation({ group, on: keepLocation }).catch(() => undefined);
+    if (hasChosen && sent.length > 0)
+      await this.#api.setKeepsLocation({ group, on: keepLocation }).catch(() => undefined);
     this.forget(sent);
     this.failure = error;
     if (sent.length > 0) this.caption = "";

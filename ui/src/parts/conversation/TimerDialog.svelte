@@ -27,7 +27,9 @@
   async function save(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     failure =
-      chosen === group.timerSeconds ? null : await attempt(() => desk.api.setTimer({ group: group.id, seconds: chosen }));
+      chosen === group.timerSeconds
+        ? null
+        : await attempt(() => desk.api.setTimer({ group: group.id, seconds: chosen }));
     if (failure === null) onclose();
   }
 </script>
