@@ -41,11 +41,11 @@ addedAtMs: number | null,
  */
 lastMessageAtMs: number | null, 
 /**
- * Whether it has announced that it receives files. If not, it sees a text in their place.
+ * Whether it is known to be up to date. If not, files may reach it only after an update.
  */
 receivesFiles: boolean, 
 /**
- * Whether it has announced that it applies edits, deletions, reactions, timers and new names.
- * If not, it keeps every message as it first arrived.
+ * Whether it is known to be up to date. If not, it may keep every message as it first arrived,
+ * until it is updated.
  */
 appliesChanges: boolean, };
