@@ -36,13 +36,14 @@ const UNCLEAR_LINES_MAX: usize = 20;
 /// The text of a message: the argument, or for `-` the input without its final line breaks.
 pub(crate) fn message(argument: &str) -> Result<String, Failure> {
     let text = exact(argument)?;
+    let visible = text.trim_start_matches('\u{feff}');
     match argument {
-        "-" => not_empty(text.trim_end_matches(['\n', '\r']).to_owned()),
+        "-" => not_empty(visible.trim_end_matches(['\n', '\r']).to_owned()),
         _ => Ok(text),
     }
 }
 
-/// The argument, or for `-` the whole input: UTF-8, or what its byte order mark says.
+/// The argument, or for `-` the whole input. UTF-8 is unchanged, and UTF-16 needs a byte order mark.
 pub(crate) fn exact(argument: &str) -> Result<String, Failure> {
     if argument != "-" {
         return not_empty(argument.to_owned());
@@ -55,6 +56,10 @@ pub(crate) fn exact(argument: &str) -> Result<String, Failure> {
     if bytes.len() as u64 > TEXT_BYTES_MAX {
         return Err(too_large());
     }
+    let bytes = match String::from_utf8(bytes) {
+        Ok(text) => return not_empty(text),
+        Err(error) => error.into_bytes(),
+    };
     let (text, _, is_malformed) = UTF_8.decode(&bytes);
     if is_malformed {
         let valid = text

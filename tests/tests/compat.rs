@@ -63,6 +63,10 @@ fn profiles_of_0_3_lose_nothing_when_upgraded_one_after_the_other() -> Result<()
             device.run_well(&["send", &text])?;
             written.push(text);
         }
+        if upgraded == 1 {
+            let issues = devices[0].run_well(&["issues"])?;
+            assert_eq!(issues[0]["issue"], "memberOutdated");
+        }
         if let Some(next) = devices.get_mut(upgraded) {
             next.use_program(&new);
         }

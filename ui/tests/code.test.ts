@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import decode from "jsqr";
 import type { Page } from "playwright-core";
-import { PNG, type PNGWithMetadata } from "pngjs";
+import { PNG } from "pngjs";
 import { describe, expect, it } from "vitest";
 import type { SampleApp } from "../src/samples/channel";
 import type { Look } from "./browser";
@@ -34,9 +34,11 @@ async function openCode(look: Look): Promise<{ page: Page; link: string }> {
   return { page, link: await at(page, "invitation-link").inputValue() };
 }
 
+type Picture = Pick<PNG, "width" | "height" | "data">;
+
 /** A picture of the card; a busy machine may take it before the code was painted. */
-async function pictureOf(page: Page): Promise<PNGWithMetadata> {
-  const isBlank = (picture: PNGWithMetadata): boolean => inkWithin(picture, picture.width / 10).right === 0;
+async function pictureOf(page: Page): Promise<Picture> {
+  const isBlank = (picture: Picture): boolean => inkWithin(picture, picture.width / 10).right === 0;
   let card = PNG.sync.read(await at(page, "qr-card").screenshot());
   while (isBlank(card)) {
     await settled(page);
@@ -45,13 +47,13 @@ async function pictureOf(page: Page): Promise<PNGWithMetadata> {
   return card;
 }
 
-function luminance(png: PNGWithMetadata, x: number, y: number): number {
+function luminance(png: Picture, x: number, y: number): number {
   const at = (Math.floor(y) * png.width + Math.floor(x)) * 4;
   return ((png.data[at] ?? 0) + (png.data[at + 1] ?? 0) + (png.data[at + 2] ?? 0)) / 3;
 }
 
 /** Shrinks a picture to `width` by averaging, as a small camera would. */
-function shrink(png: PNGWithMetadata, width: number): PNG {
+function shrink(png: Picture, width: number): Picture {
   const scale = png.width / width;
   const small = new PNG({ width, height: Math.floor(png.height / scale) });
   for (let y = 0; y < small.height; y += 1) {
@@ -66,14 +68,14 @@ function shrink(png: PNGWithMetadata, width: number): PNG {
 }
 
 /** Reads a code with zbar, which scans lines where jsQR looks for squares. */
-function decodeWithZbar(png: PNGWithMetadata): string {
+function decodeWithZbar(png: Picture): string {
   const only = ["-Sdisable", "-Sqrcode.enable"];
-  const read = execFileSync("zbarimg", ["--quiet", "--nodbus", "--raw", ...only, "png:-"], { input: PNGWithMetadata.sync.write(png), encoding: "utf8" });
+  const read = execFileSync("zbarimg", ["--quiet", "--nodbus", "--raw", ...only, "png:-"], { input: Picture.sync.write(png), encoding: "utf8" });
   return read.trimEnd();
 }
 
 /** Where the dark of the code lies, without the page that shows between the card's teeth. */
-function inkWithin(card: PNGWithMetadata, marginPx: number): { left: number; top: number; right: number } {
+function inkWithin(card: Picture, marginPx: number): { left: number; top: number; right: number } {
   const ink = { left: Number.POSITIVE_INFINITY, top: Number.POSITIVE_INFINITY, right: 0 };
   for (let y = Math.ceil(marginPx); y < card.height - marginPx; y += 1) {
     for (let x = Math.ceil(marginPx); x < card.width - marginPx; x += 1) {

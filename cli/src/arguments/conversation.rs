@@ -78,7 +78,11 @@ impl Lifetime {
         }
         let time = text.parse().map(Duration::from_secs);
         let time = time.or_else(|_| humantime::parse_duration(&text)).ok();
-        let time = time.filter(|time| time.subsec_nanos() == 0);
+        // `humantime` would read `1 30m` as 130 minutes.
+        let has_gap = text
+            .split(|c: char| c.is_ascii_digit())
+            .any(|between| !between.is_empty() && between.trim().is_empty());
+        let time = time.filter(|time| time.subsec_nanos() == 0 && !has_gap);
         let time = time.ok_or("expected a time such as 30s, 5m, 8h, 1d or 4w, or `off`")?;
         Ok(Self(Some(time.as_secs().try_into().unwrap_or(u32::MAX))))
     }
@@ -135,7 +139,7 @@ mod tests {
             assert_eq!(Lifetime::parse(text), Ok(Lifetime(Some(seconds))), "{text}");
         }
         assert_eq!(Lifetime::parse("Off"), Ok(Lifetime(None)));
-        for text in ["", "h", "-1h", "500ms", "1 fortnight", "５m"] {
+        for text in ["", "h", "-1h", "500ms", "1 fortnight", "1 30m", "５m"] {
             assert!(Lifetime::parse(text).is_err(), "{text}");
         }
     }

@@ -312,21 +312,20 @@ async fn held_recipients(group: &OpenGroup<'_>, outbox: &OutboxView) -> Option<F
         limit: u32::MAX,
     };
     let issues = group.api.delivery_issues(args).await.ok()?.issues;
-    let failure = |(issue, code)| {
+    let names_with = |code: &str| {
         let held = delivery.recipients.iter().filter(|copy| {
             let id = ErrorArgument::Word(copy.member.clone());
-            let mut issues = issues.iter().filter(|of| of.code == issue);
+            let mut issues = issues.iter().filter(|of| of.code == code);
             issues.any(|of| of.args.get("member") == Some(&id))
         });
         let names = Vec::from_iter(held.map(|copy| copy.name.as_str()));
-        let failure = Failure::new(code, Exit::TimedOut);
-        (!names.is_empty()).then(|| failure.with("names", names.join(", ")))
+        (!names.is_empty()).then(|| names.join(", "))
     };
-    let causes = [
-        ("memberHeld", "reported-removed"),
-        ("memberOutdated", "member-outdated"),
-    ];
-    causes.into_iter().find_map(failure)
+    if let Some(names) = names_with("memberHeld") {
+        return Some(Failure::new("reported-removed", Exit::TimedOut).with("names", names));
+    }
+    let names = names_with("memberOutdated")?;
+    Some(Failure::new("member-outdated", Exit::TimedOut).with("names", names))
 }
 
 /// Stores texts in as few commits as possible, and prints their Message IDs. One that is too long

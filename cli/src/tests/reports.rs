@@ -37,6 +37,7 @@ fn message(changed: &Value) -> Report {
     let base = json!({
         "position": 12, "id": "tsm1_x", "own": false, "authorId": "oJql", "authorName": "Amber\u{202e}Otter",
         "kind": "text", "text": "hello", "sentAtMs": AT_MS, "storedAtMs": AT_MS + 1,
+        "edited": false, "reactions": [],
     });
     view::<MessageView>(base, changed).into()
 }
@@ -85,7 +86,7 @@ fn a_message_on_a_terminal_is_safe_and_indented() {
 
 #[test]
 fn every_state_has_the_name_that_is_documented() {
-    let copy = |state, reason: Option<&str>| json!({ "member": "id", "name": "Phone", "state": state, "reason": reason });
+    let copy = |state, reason: Option<&str>| json!({ "member": "id", "name": "Phone", "state": state, "reason": reason, "isAwaited": false });
     let recipients = [
         copy("waiting", None),
         copy("sending", None),
@@ -94,7 +95,10 @@ fn every_state_has_the_name_that_is_documented() {
     ];
     let report = message(&json!({
         "own": true,
-        "delivery": { "state": "failed", "onRelay": 1, "total": 4, "recipients": recipients },
+        "delivery": {
+            "state": "failed", "onRelay": 1, "total": 4, "recipients": recipients,
+            "delivered": 0, "read": 0, "awaited": 0,
+        },
         "withdrawn": [{ "member": "id", "name": "Old" }],
     }));
     let object: Value = serde_json::from_str(&to_json(&report)).unwrap();
@@ -542,7 +546,7 @@ fn storage_adds_up_the_groups_and_names_only_space_that_could_be_freed() {
 }
 
 #[test]
-fn relay_list_has_safe_names_and_says_who_is_too_old() {
+fn relay_list_has_safe_names_and_says_who_needs_an_update() {
     let relay = json!({
         "key": "ab", "name": "Lap\u{202e}top", "kind": "member", "state": "active", "isHome": true,
         "needsApproval": false, "connection": { "state": "connected" },
@@ -556,7 +560,7 @@ fn relay_list_has_safe_names_and_says_who_is_too_old() {
     assert_eq!(
         text(&report),
         "Relays of the group:\n    Lap\\u{202e}top  (a member's computer, active, answers)\n    \
-         Too old to use more than one relay: Attic, Shed"
+         In need of an update: Attic, Shed"
     );
 }
 
@@ -614,14 +618,7 @@ fn member_in_state(is_me: bool, state: &str) -> Report {
 
 #[test]
 fn each_state_of_protection_has_its_own_text_for_members_and_phones() {
-    let states = [
-        "protected",
-        "waiting",
-        "tooOld",
-        "unconfirmed",
-        "off",
-        "unknown",
-    ];
+    let states = ["protected", "waiting", "tooOld", "unconfirmed", "unknown"];
     for is_me in [false, true] {
         let texts = states.map(|state| text(&member_in_state(is_me, state)));
         assert!(texts[3].contains("since 2026-10-01"), "{texts:?}");

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use sealpost_client::Mode;
 use sealpost_client::view::{
-    AcceptRequest, AddresseeView, DevicesIn, HistoryChoice, Receive, SendMessage, SendMessageTo,
+    AcceptRequest, AddresseeView, DevicesIn, HistoryChoice, ReadIssues, Receive, SendMessage,
+    SendMessageTo,
 };
 use sealpost_engine::core::status::Status;
 use sealpost_engine::keys::{GroupKeys, KeyItemName, KeyStore as _};
@@ -65,12 +66,13 @@ impl World {
     async fn admit_older_member(&mut self, actor: usize) {
         let mut home = Home::new("Older");
         home.clock = Arc::clone(&self.clock) as _;
-        let options = home.options(Some(RelayAddress::parse(&self.relay.address()).unwrap()));
-        let (id, item) = (options.profile_id, options.namespace.clone());
-        let engine = Engine::open(options).await.unwrap();
+        let options = || home.options(Some(RelayAddress::parse(&self.relay.address()).unwrap()));
+        let (id, item) = (options().profile_id, options().namespace);
+        Engine::open(options()).await.unwrap().close().await;
         let item = home.keys.load(&KeyItemName::group(&id, &item));
         let keys = GroupKeys::decode(&item.unwrap().unwrap(), &id).unwrap();
         let prekeys = RecordedPrekeys::start(home.database(), *keys.database_key());
+        let engine = Engine::open(options()).await.unwrap();
         let device = devices::Device::new(engine.clone());
 
         let admitter = &self.devices[actor];
@@ -199,6 +201,14 @@ async fn stand_by_as_older_member(world: &mut World) {
     let to = vec!["Device 1".to_owned(), "Older".to_owned()];
     let refused = sender.api().send_message_to(SendMessageTo { message, to });
     assert_eq!(refused.await.map(drop).unwrap_err().reason, "toOutdated");
+
+    let (group, before) = (None, None);
+    let issues = sender.api().delivery_issues(ReadIssues {
+        group,
+        before,
+        limit: 9,
+    });
+    assert_eq!(issues.await.unwrap().issues[0].code, "memberOutdated");
 
     world.take_for(0, Step::TextToSome, "Device 1").await;
     world.take_as(0, Step::DeleteFile).await;

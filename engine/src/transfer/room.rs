@@ -121,12 +121,15 @@ impl Group {
         .await
     }
 
-    /// Returns the uploads for each member that doesn't answer. It can ask for them later.
+    /// Returns the uploads for each member that doesn't answer or needs an update. It can ask
+    /// for them later.
     async fn releasable(&self) -> Result<Vec<(SigningPublic, TransferId)>, TransferError> {
         let found = self.engine.actor().query(|store, device| {
             let mut found = Vec::new();
-            for member in device.unanswering_members().keys() {
-                if let Some(key) = member.signing_key() {
+            let unanswering = device.unanswering_members();
+            for member in device.members() {
+                let key = member.keys.signing;
+                if unanswering.contains_key(&member.id) || device.is_outdated(&key) {
                     found.extend(store.releasable_for(&key)?.into_iter().map(|id| (key, id)));
                 }
             }

@@ -51,7 +51,7 @@ impl Actor {
         for offer in self.group.store.resendable_offers()? {
             if offer.expires_at_ms <= self.clock.now_ms() {
                 let copies = self.group.store.copies_of_offer(&offer)?;
-                self.group.device.erase_kept_copies(&copies);
+                self.group.device.erase_offer_copies(&copies);
                 self.commit(Vec::new());
                 if !is_writable(self) {
                     return Ok(());

@@ -79,11 +79,13 @@ impl Engine {
         };
         let mut awaited = message.deliveries;
         awaited.retain(|copy| details.receipts.iter().all(|of| of.member != copy.member));
+        let members = self.members();
         let has_ended = |copy: &Delivery| {
-            matches!(
-                copy.state,
-                DeliveryState::Failed(_) | DeliveryState::Withdrawn
-            )
+            members.iter().all(|member| member.id != copy.member)
+                || matches!(
+                    copy.state,
+                    DeliveryState::Failed(_) | DeliveryState::Withdrawn
+                )
         };
         Ok((awaited.is_empty() || awaited.iter().any(has_ended)).then_some(awaited.is_empty()))
     }

@@ -3,7 +3,7 @@
 use sealpost_engine::EngineError;
 use sealpost_engine::group::AddedServers;
 use sealpost_testkit::TestRelay;
-use sealpost_testkit::wait::within;
+use sealpost_testkit::wait::{until_async, within};
 
 use super::devices::{Home, paired_group, text_body};
 
@@ -56,4 +56,19 @@ async fn waiting_for_receipts_ends_when_they_arrive_or_no_longer_can() {
     let removal = a.engine.remove_with(b.engine.me().id, AddedServers::Drop);
     let (outcome, removed) = tokio::join!(outcome(withdrawn), removal);
     assert_eq!((outcome, removed), (Ok(false), Ok(())));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn waiting_for_receipts_ends_when_a_copy_on_the_relay_loses_its_recipient() {
+    let (_relay, [(_home_a, a), (_home_b, b)]) = paired_group().await;
+    let member = b.engine.me().id;
+    b.engine.close().await;
+    let id = a.engine.write_text("one").await.unwrap();
+    until_async("it is on the relay", async || {
+        a.engine.outbox_copies().await == Ok(0)
+    })
+    .await;
+    let outcome = within("the receipts", a.engine.wait_for_receipts(id));
+    let ended = tokio::join!(outcome, a.engine.remove_with(member, AddedServers::Drop));
+    assert_eq!(ended, (Ok(false), Ok(())));
 }

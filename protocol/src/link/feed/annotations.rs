@@ -4,7 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Conversation, Details, Files, FromDesktop};
 
-/// The [`Annotations::abilities`] of this build.
+/// The [`Annotations::abilities`] of this build. The page of 0.4 needs them, and a server may still
+/// deliver that.
 pub const ABILITIES: [&str; 2] = ["push", "wholeText"];
 
 /// A body from the desktop with its annotations, as one JSON object.

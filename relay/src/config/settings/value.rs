@@ -35,8 +35,11 @@ pub(super) fn body_bytes(text: &str) -> Result<usize, Reason> {
 }
 
 pub(super) fn duration(text: &str) -> Result<Duration, Reason> {
-    humantime::parse_duration(text)
-        .map_err(|_| "a duration is expected, such as 30d, 1h30m or 250ms".into())
+    // `humantime` would read `7 20h` as 720 hours.
+    let mut gaps = text.trim().split(|c: char| c.is_ascii_digit());
+    let has_gap = gaps.any(|gap| !gap.is_empty() && gap.trim().is_empty());
+    let duration = humantime::parse_duration(text).ok().filter(|_| !has_gap);
+    duration.ok_or_else(|| "a duration is expected, such as 30d, 1h30m or 250ms".into())
 }
 
 pub(super) fn milliseconds(text: &str) -> Result<u64, Reason> {
@@ -130,6 +133,7 @@ mod tests {
             "1.2.3s",
             "-1s",
             "1s m",
+            "7 20h",
             "0.5ns",
             "99999999999999999999h",
         ] {

@@ -39,6 +39,11 @@ impl Device {
         protection
     }
 
+    /// Whether the member's texts, files and actions wait for its update.
+    pub(crate) fn is_outdated(&self, member: &SigningPublic) -> bool {
+        self.cx.outbox.is_outdated(member)
+    }
+
     /// Returns the members that need an update before they get texts, files and actions.
     pub(super) fn outdated_members(&self, now_ms: u64) -> impl Iterator<Item = DeviceKeys> {
         let members = self.cx.members.others().map(|member| member.keys);

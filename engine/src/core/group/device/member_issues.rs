@@ -26,7 +26,7 @@ impl Device {
                     MemberIssue::ReportedRemoved { reporter },
                 ));
             }
-            if self.cx.outbox.is_outdated(&member) {
+            if self.is_outdated(&member) {
                 return Some((member.member_id(), MemberIssue::NeedsUpdate));
             }
             let (issue, is_dismissed) = contact.issue(self.peers.clock_difference(&member))?;
@@ -65,7 +65,7 @@ impl Device {
     pub(crate) fn reports_expiries_of(&self, member: &MemberId) -> bool {
         self.contacts().any(|(key, contact)| {
             let is_dismissed = matches!(contact.issue(None), Some((_, true)));
-            key.member_id() == *member && (!is_dismissed || self.cx.outbox.is_outdated(&key))
+            key.member_id() == *member && (!is_dismissed || self.is_outdated(&key))
         })
     }
 
@@ -143,7 +143,9 @@ impl Device {
     /// Remembers the copies that this step has removed unconfirmed.
     pub(super) fn note_undelivered(&mut self, now_ms: u64, lookup: &impl Lookup) {
         for copy in self.cx.outbox.take_unconfirmed() {
-            if self.cx.is_member() {
+            // A device that never receives can't tell whether a copy on a relay has arrived.
+            let is_known = !copy.was_on_relay || self.sessions.reads_before_sending(&self.cx);
+            if self.cx.is_member() && is_known {
                 self.peers
                     .note_undelivered(&mut self.cx, &copy, now_ms, lookup);
             }

@@ -116,19 +116,25 @@ impl Device {
 
 /// Notices about offered files. The store records them, and [`crate::transfer`] acts on them.
 impl Device {
-    /// Returns the other members, and for an addressed `offer` only those that have it. Those that
-    /// aren't known to be up to date come last: they may never answer.
+    /// Returns the members that can be asked for the files of an offer. Newcomers come last, because
+    /// they may never answer.
     pub(crate) fn file_peers(&self, offer: Option<&Addressed>) -> Vec<Member> {
-        let (known, mut peers) = (&self.cx.members, self.members());
-        peers.retain(|peer| offer.is_none_or(|offer| offer.includes(&peer.keys.signing)));
-        peers.retain(|_| self.cx.is_member());
-        peers.sort_by_key(|peer| !known.is_current(&peer.keys.signing));
+        let mut peers = self.recipients_of_offer(offer);
+        peers.retain(|peer| !self.is_outdated(&peer.keys.signing));
+        peers.sort_by_key(|peer| !self.cx.members.has_announced(&peer.keys.signing));
         peers
     }
 
+    fn recipients_of_offer(&self, offer: Option<&Addressed>) -> Vec<Member> {
+        let is_reached = |key| offer.is_none_or(|offer| offer.includes(&key));
+        let mut members = self.members();
+        members.retain(|member| self.cx.is_member() && is_reached(member.keys.signing));
+        members
+    }
+
     /// Records a notice for `member`, and queues it if that is one of [`Self::file_peers`]. A
-    /// cancellation is queued for all of them, and a lack of room for those that answer. Returns
-    /// whether it was queued for anybody.
+    /// cancellation is queued for every recipient, and a lack of room for the peers that answer.
+    /// Returns whether it was queued for anybody.
     pub(crate) fn handle_file_notice(
         &mut self,
         member: MemberId,
@@ -138,6 +144,7 @@ impl Device {
     ) -> Result<bool, EngineError> {
         let is_recipient = |peer: &Member| match notice.kind {
             FileNoticeKind::Cancelled => true,
+            _ if self.is_outdated(&peer.keys.signing) => false,
             FileNoticeKind::NoRoom => {
                 let contact = self.cx.outbox.contact(&peer.keys.noise);
                 contact.unheard_since_ms().is_none()
@@ -145,7 +152,10 @@ impl Device {
             FileNoticeKind::Downloaded if self.options().receipts == Receipts::Off => false,
             _ => peer.id == member,
         };
-        let recipients = self.file_peers(offer).into_iter().filter(is_recipient);
+        let recipients = self
+            .recipients_of_offer(offer)
+            .into_iter()
+            .filter(is_recipient);
         let recipients = Vec::from_iter(recipients.map(|peer| peer.keys));
         let body = notice.to_body(self.cx.identity.next_body_id(now_ms)?);
         self.cx.send(body, &recipients, now_ms);

@@ -141,6 +141,13 @@ impl Device {
         self.cx.outbox.erase_kept(&ids, &mut self.cx.step);
     }
 
+    /// Like [`Self::erase_kept_copies`] for an expired offer, which is of no use after an update.
+    pub(crate) fn erase_offer_copies(&mut self, sequences: &[u64]) {
+        let ids = Vec::from_iter(sequences.iter().map(|of| self.cx.identity.message_id(*of)));
+        self.cx.outbox.withdraw_parked(&ids, &mut self.cx.step);
+        self.erase_kept_copies(sequences);
+    }
+
     /// Returns whether a copy of `message` for `member` is being pushed. The store still records it
     /// as `Waiting`, so callers use this to show [`crate::core::group::message::DeliveryState::Sending`].
     #[must_use]

@@ -7,11 +7,12 @@ use std::collections::BTreeSet;
 
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
+use sealpost_protocol::message_id::MessageId;
 
 use super::Outbox;
 use super::marks::Parked;
 use super::queue::Queue;
-use crate::core::group::step::Lookup;
+use crate::core::group::step::{Lookup, Step};
 
 impl Outbox {
     /// Parks the unsent copies for the `outdated` members, and returns all others to their lanes.
@@ -30,6 +31,12 @@ impl Outbox {
                 false => queue.unpark(),
             }
         }
+    }
+
+    /// Withdraws the parked copies of these messages.
+    pub(in crate::core) fn withdraw_parked(&mut self, ids: &[MessageId], step: &mut Step) {
+        let is_parked = |queue: &Queue, sequence| queue.copies.parked.contains(&sequence);
+        self.withdraw(self.copies_of(ids, is_parked), step);
     }
 
     /// Whether the last step has found that the member needs an update.
@@ -67,7 +74,9 @@ impl Queue {
 
     pub(super) fn describe_parked(&self) -> Option<Parked> {
         let (&first, &last) = self.copies.parked.first().zip(self.copies.parked.last())?;
-        let except = self.copies.sync.range(first..=last).copied().collect();
+        // A statement that accompanies a removal is among the control messages until a restart.
+        let others = [&self.copies.sync, &self.copies.control].map(|of| of.range(first..=last));
+        let except = others.into_iter().flatten().copied().collect();
         Some(Parked {
             first,
             last,

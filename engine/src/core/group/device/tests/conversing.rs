@@ -209,11 +209,13 @@ fn edit_first(post: &mut Post) {
         author,
         id: row.app_id.unwrap(),
     };
-    let audience = rig
-        .device
-        .members()
-        .iter()
-        .map(|of| of.keys.signing)
+    let recipients = rig
+        .store
+        .deliveries
+        .keys()
+        .filter(|(position, _)| *position == 1);
+    let audience = recipients
+        .filter_map(|(_, member)| member.signing_key())
         .collect();
     let edited = rig
         .device

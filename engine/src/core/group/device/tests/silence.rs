@@ -7,7 +7,7 @@ use crate::core::group::contact::{Contact, MemberIssue};
 use crate::core::group::prekeys::Protection;
 use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Change, PushOutcome};
-use crate::core::group::tests::rig::{Announces, Post, Rig, START_MS, pushes};
+use crate::core::group::tests::rig::{Post, Rig, START_MS, pushes};
 use crate::core::status::Status;
 
 const HOUR_MS: u64 = 3_600_000;

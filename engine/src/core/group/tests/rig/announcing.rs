@@ -62,7 +62,7 @@ impl Rig {
         let rows = &mut *self.store;
         rows.pins.values_mut().for_each(|pin| pin.sent = None);
         match std::mem::replace(&mut self.announces, Announces::Everything) {
-            Announces::Nothing => rows.pins.clear(),
+            Announces::Nothing => (rows.pins, rows.member_changes) = Default::default(),
             Announces::OneRelay => {}
             Announces::NoAddressing | Announces::Everything => return,
         }

@@ -258,7 +258,8 @@ fn member_that_announces_itself_after_more_than_30_days_gets_what_it_missed() {
     network.rigs[1].store.conversation.options.receipts = Receipts::Off;
     network.restart(1);
     network.run(20);
-    assert_eq!(received(&network), ["kept", "parked"]);
+    // An expired copy is resent under a new number, and so follows the later one.
+    assert_eq!(received(&network), ["parked", "kept"]);
 }
 
 #[test]
