@@ -360,7 +360,7 @@ fn no_file_is_too_long_or_named_for_nothing() {
             .into_iter()
             .find(|(end, _)| ending == *end)
             .unwrap();
-        if lines > most {
+        if lines > most && !source.starts_with("// This file was generated") {
             broken.push(format!(
                 "{} has {lines} lines: above {most}, a file holds two ideas; part them",
                 shown(&file)
