@@ -33,7 +33,7 @@ describe("protection", () => {
   });
 
   it("has its own label and reason in each state", () => {
-    const states: Protection["state"][] = ["waiting", "tooOld", "unconfirmed", "off", "silent"];
+    const states: Protection["state"][] = ["waiting", "tooOld", "unconfirmed", "silent"];
     for (const device of ["computer", "phone"] as const) {
       const all = states.map((state) => ({ state, sinceMs: 0 }));
       const texts = all.flatMap((one) => [protectionLabel(one), protectionReason(one, device)]);

@@ -70,7 +70,7 @@ function shrink(png: Picture, width: number): Picture {
 /** Reads a code with zbar, which scans lines where jsQR looks for squares. */
 function decodeWithZbar(png: Picture): string {
   const only = ["-Sdisable", "-Sqrcode.enable"];
-  const read = execFileSync("zbarimg", ["--quiet", "--nodbus", "--raw", ...only, "png:-"], { input: Picture.sync.write(png), encoding: "utf8" });
+  const read = execFileSync("zbarimg", ["--quiet", "--nodbus", "--raw", ...only, "png:-"], { input: PNG.sync.write(png), encoding: "utf8" });
   return read.trimEnd();
 }
 
