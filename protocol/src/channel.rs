@@ -15,7 +15,6 @@
 //! A Receive Session, with the bytes handed over in memory:
 //!
 //! ```
-//! use crate::vectors::system_rng();
 //! use sealpost_protocol::channel::{ExpectReceiveHello, RecordBuffer, receive_start};
 //! use sealpost_protocol::frame::Frame;
 //! use sealpost_protocol::key::NoiseSecret;
@@ -28,9 +27,10 @@
 //! }
 //!
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
-//! let (device, relay) = (NoiseSecret::generate(&mut system_rng()), NoiseSecret::generate(&mut system_rng()));
-//! let (at_device, hello) = receive_start(Prefix::SEALPOST, &device, &relay.public(), &mut system_rng())?;
-//! let at_relay = ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay, &mut system_rng())?;
+//! let mut rng = rand_core::UnwrapErr(getrandom::SysRng);
+//! let (device, relay) = (NoiseSecret::generate(&mut rng), NoiseSecret::generate(&mut rng));
+//! let (at_device, hello) = receive_start(Prefix::SEALPOST, &device, &relay.public(), &mut rng)?;
+//! let at_relay = ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay, &mut rng)?;
 //! let (at_relay, reply) = at_relay.handle_hello(&record(&hello))?;
 //! let (at_device, finish) = at_device.handle_reply(&record(&reply))?;
 //! let (at_relay, inbox) = at_relay.handle_finish(&record(&finish))?;

@@ -81,7 +81,7 @@ async fn tick(this: Weak<Client>) {
         }
         // The engine emits no event when capabilities change or an invitation expires.
         for group in client.groups.all() {
-            group.devices.read_capabilities().await;
+            group.devices.poll_capabilities().await;
             group.invitations.close_if_expired().await;
         }
         client.relay.refresh_stats();

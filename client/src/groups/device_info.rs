@@ -75,12 +75,16 @@ impl Devices {
         self.scope.context.changed();
     }
 
-    /// Reloads which members are up to date, unless all of them are.
-    pub(crate) async fn read_capabilities(&self) {
+    /// Like [`Self::read_capabilities`], but leaves the engine alone while all are up to date.
+    pub(crate) async fn poll_capabilities(&self) {
         let mut members = self.scope.engine.members().into_iter();
-        if members.all(|one| self.is_current(&one.id)) {
-            return;
+        if !members.all(|one| self.is_current(&one.id)) {
+            self.read_capabilities().await;
         }
+    }
+
+    /// Reloads which members are up to date.
+    pub(super) async fn read_capabilities(&self) {
         let Ok(mut announced) = self.scope.engine.capabilities().await else {
             return;
         };

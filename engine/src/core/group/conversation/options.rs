@@ -124,7 +124,7 @@ impl GroupOptions {
     }
 
     /// Sends the timer to a member that may lack it, unless it came only from a removed device. If
-    /// that may yet turn out, a member that has announced itself takes the timer from a summary instead.
+    /// that may yet turn out, a member that has announced itself takes it from a summary instead.
     pub(crate) fn pass_on_timer(&self, cx: &mut Context, to: DeviceKeys, now_ms: u64) {
         let is_withheld = match cx.members.has_announced(&to.signing) {
             true => self.timer_source.is_unconfirmed(&cx.own_key()),
