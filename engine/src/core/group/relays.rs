@@ -281,8 +281,8 @@ impl Relays {
             if !relay.state.has_ended() || self.keeps_route(relay.key) {
                 return true;
             }
-            let may_be_a_home = has_unannounced && relay.state == ListedState::Retired;
-            let is_recent = !has_active || may_be_a_home || !self.has_lapsed(relay.key);
+            let is_needed = relay.state == ListedState::Retired && (!has_active || has_unannounced);
+            let is_recent = is_needed || !self.has_lapsed(relay.key);
             let count = ended.entry(relay.state).or_default();
             *count += usize::from(is_recent);
             is_recent && *count <= ENDED_RELAYS_MAX

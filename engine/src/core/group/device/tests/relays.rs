@@ -677,3 +677,14 @@ fn a_false_claim_drops_neither_an_added_server_nor_a_kept_one() {
         assert_routes(&post, 1, &[(OTHER, Active), (HOME, Active)]);
     }
 }
+
+#[test]
+fn dropped_relay_is_given_up_after_30_days_even_if_no_relay_is_active() {
+    let mut post = group(3, &[]);
+    host(&mut post, 1, Some(OTHER));
+    retire(&mut post, 0, HOME).unwrap();
+    remove(&mut post, 0, 1, AddedServers::Drop);
+    assert_routes(&post, 0, &[(HOME, Active), (OTHER, Dropped)]);
+    post.rigs[0].advance(RETIRED_RELAY_MS);
+    assert_routes(&post, 0, &[(HOME, Active)]);
+}
