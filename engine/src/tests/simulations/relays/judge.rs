@@ -8,7 +8,7 @@
 //!
 //! Once the faults have stopped:
 //! - Two members that share a reliable relay have all of each other's texts.
-//! - Any two members share one, unless a relay was dropped.
+//! - Any two members share a relay that delivers, unless a relay was dropped.
 //! - The members agree on who they are and on their relays, if any two share one.
 //! - Kept copies are deleted, and then nothing is pushed any more.
 //!
@@ -184,7 +184,9 @@ impl World {
     pub(super) fn judge_agreement(&self) -> Verdict {
         let (members, pairs) = (self.members(), self.pairs());
         for &pair @ (a, b) in pairs.iter().filter(|_| !self.account.has_dropped) {
-            if !(0..self.relays.len()).any(|relay| self.share(pair, relay)) {
+            let connects =
+                |relay: usize| !self.relays[relay].plan.discards && self.both_use(pair, relay);
+            if !(0..self.relays.len()).any(connects) {
                 return Err(format!("d{a}>d{b}: they are cut off without a removal"));
             }
         }
@@ -282,14 +284,18 @@ impl World {
     }
 
     /// Whether the relay works, and both devices know it and haven't dropped it.
-    pub(super) fn share(&self, (a, b): Pair, relay: usize) -> bool {
+    pub(super) fn share(&self, pair: Pair, relay: usize) -> bool {
+        self.relays[relay].is_reliable() && self.both_use(pair, relay)
+    }
+
+    fn both_use(&self, (a, b): Pair, relay: usize) -> bool {
         let can_use = |node: usize| {
             let route = self.nodes[node]
                 .device
                 .relay_route(self.relays[relay].key());
             route.is_some_and(|route| route.role != RelayRole::Dropped)
         };
-        self.relays[relay].is_reliable() && self.is_serving(relay) && can_use(a) && can_use(b)
+        self.is_serving(relay) && can_use(a) && can_use(b)
     }
 
     fn is_stranded(&self, pair: Pair) -> bool {
