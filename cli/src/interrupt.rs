@@ -27,6 +27,7 @@ pub(crate) async fn terminal_closed() {
     #[cfg(unix)]
     {
         use std::io::IsTerminal as _;
+
         use tokio::signal::unix::{self, SignalKind};
         if std::io::stderr().is_terminal()
             && let Ok(mut hangup) = unix::signal(SignalKind::hangup())

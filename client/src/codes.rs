@@ -25,12 +25,18 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
+pub use sealpost_engine::transfer::by_code::Server as CodeServer;
 use sealpost_engine::transfer::by_code::{Exchange, FileStage, Server, Status};
+pub use sealpost_engine::wormhole::CODE_LIFE_MS;
 use sealpost_engine::wormhole::hand_over::{Parcel, Stage};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use zeroize::Zeroizing;
 
+pub use self::exchange::{CodeExchange, CodeProgress, CodeRequest};
+pub use self::link::read_code_link;
+pub use self::local_relay::LocalCodeRelay;
+pub use self::shared_address::for_other_side;
 use crate::context::{self, Context};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
@@ -38,14 +44,6 @@ use crate::profile::settings::CODE_BEGUN;
 use crate::relay::{EmbeddedRelay, web_url};
 use crate::runtime::lock;
 use crate::view::LostCode;
-
-pub use sealpost_engine::transfer::by_code::Server as CodeServer;
-pub use sealpost_engine::wormhole::CODE_LIFE_MS;
-
-pub use self::exchange::{CodeExchange, CodeProgress, CodeRequest};
-pub use self::link::read_code_link;
-pub use self::local_relay::LocalCodeRelay;
-pub use self::shared_address::for_other_side;
 
 /// How long it is waited until the other side could be told.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);

@@ -49,34 +49,33 @@ use sealpost_protocol::invitation::extract_link;
 use sealpost_protocol::key::MemberId;
 use tokio::sync::watch;
 
+pub(crate) use self::access::Grant;
 use self::access::RelayAccess;
 use self::auto_save::AutoSaver;
 use self::clipboard_senders::ClipboardSenders;
 use self::conversation::Conversation;
+pub(crate) use self::conversation::message_at;
 use self::copies::Copies;
 use self::device_info::Devices;
+pub(crate) use self::device_info::ListedPhone;
+pub(crate) use self::directory::Directory;
 use self::files::Files;
+pub(crate) use self::files::{absolute, count_file_messages, into_folder};
+pub(crate) use self::hosting::OwnRelay;
 use self::issues::Issues;
 use self::names::Names;
+pub(crate) use self::pairing::DrawnCode;
 use self::pairing::Invitations;
 use self::preferences::GroupPreferences;
 use self::presence::Presence;
+pub(crate) use self::presence::{Holdings, LocalRelay, WaitingHere};
+pub(crate) use self::relay_state::check_relay;
 use self::scope::Scope;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::profile::settings::GROUPS_ON_RELAY_HERE;
 use crate::runtime::lock;
 use crate::view::{HistoryTransfer, StatusReason};
-
-pub(crate) use self::access::Grant;
-pub(crate) use self::conversation::message_at;
-pub(crate) use self::device_info::ListedPhone;
-pub(crate) use self::directory::Directory;
-pub(crate) use self::files::{absolute, count_file_messages, into_folder};
-pub(crate) use self::hosting::OwnRelay;
-pub(crate) use self::pairing::DrawnCode;
-pub(crate) use self::presence::{Holdings, LocalRelay, WaitingHere};
-pub(crate) use self::relay_state::check_relay;
 
 /// The number of leading key bytes in a fingerprint that users compare.
 const SHORT_KEY_BYTES: usize = 8;

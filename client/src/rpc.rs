@@ -11,18 +11,16 @@ mod payload;
 mod server;
 mod socket;
 
+pub use sealpost_engine::transfer::Spool;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::io::{AsyncRead, AsyncWrite};
-
-use crate::error::{Error, ErrorCode};
-
-pub use sealpost_engine::transfer::Spool;
 
 pub use self::caller_files::{Access, CallerFiles, EarlierSave};
 pub use self::connection::{Connection, PassphraseSource};
 pub(crate) use self::server::Server;
 pub use self::socket::path as socket_path;
+use crate::error::{Error, ErrorCode};
 
 /// How many events may wait for a slow subscriber before it gets `resync` instead. They
 /// wait in boxes, because a queue allocates all its slots at once.

@@ -39,11 +39,12 @@ mod trouble;
 mod upgrade;
 
 use std::net::TcpListener;
-use std::path::Path;
-use std::sync::Arc;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use sealpost_engine::discovery::Discovery;
 use sealpost_engine::keys::{KeyItemName, KeyStore, KeyStoreError, MemoryStore};
 use sealpost_testkit::TestClock;
 use sealpost_testkit::settle::{self, pass, settle};
@@ -51,21 +52,14 @@ use sealpost_testkit::template::{Template, claim_relay_ports};
 use sealpost_testkit::wait::{TIMEOUT, until, within};
 use tokio::sync::watch;
 
-use std::path::PathBuf;
-use std::sync::Mutex;
-
-use sealpost_engine::discovery::Discovery;
-
 use self::parameters::{add_if_known, only_known};
 use crate::notification::Subject;
 use crate::notification::words::Words;
 use crate::profile::keys::Keychain;
 use crate::profile::settings::{ENDED_GROUPS, PHONES};
-use crate::texts::CurrentCatalogue;
-use crate::texts::Language;
+use crate::texts::{CurrentCatalogue, Language};
 use crate::view::*;
-use crate::window::{Closing, Window, WindowSession};
-use crate::window::{FileProposal, LoginStart, Pick, TrayView};
+use crate::window::{Closing, FileProposal, LoginStart, Pick, TrayView, Window, WindowSession};
 use crate::{Error, ErrorCode, Mode, Setup};
 
 /// The longest backoff before a device reconnects to its relay, with its jitter.

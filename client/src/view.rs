@@ -36,12 +36,6 @@ mod storage;
 pub(crate) mod timeline;
 mod wormholes;
 
-use serde::{Deserialize, Serialize};
-use ts_rs::TS;
-
-use crate::error::Error;
-
-pub use crate::error::KeychainTrouble;
 pub use access::*;
 pub use addressing::*;
 pub use arguments::*;
@@ -63,9 +57,14 @@ pub use protection::*;
 pub use reach::*;
 pub use relay_test::*;
 pub use relays::*;
+use serde::{Deserialize, Serialize};
 pub use settings::*;
 pub use storage::*;
+use ts_rs::TS;
 pub use wormholes::*;
+
+use crate::error::Error;
+pub use crate::error::KeychainTrouble;
 
 /// The name of the event that carries an [`AppView`].
 pub const VIEW_EVENT: &str = "view";

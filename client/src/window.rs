@@ -28,14 +28,13 @@ use std::path::{Path, PathBuf};
 
 use image::RgbaImage;
 
+pub use self::session::WindowSession;
+pub use crate::api::json::read_parameters;
 use crate::error::{Error, ErrorCode};
 use crate::notification::Subject;
 use crate::notification::words::Words;
 use crate::texts::Language;
 use crate::view::{AppView, FileDrag, MessagesChanged, RelayTestView, Theme, TransferChanged};
-
-pub use self::session::WindowSession;
-pub use crate::api::json::read_parameters;
 
 /// The effects of a [`WindowSession`]. All of them return at once.
 pub trait Window: Send + Sync + 'static {

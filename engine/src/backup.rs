@@ -28,16 +28,15 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use crate::core::error::{EngineError, StorageFault};
-use crate::keys::KeyStoreError;
-use crate::profile::{NotWritable, ProfileError};
-
 pub use self::make::{BackupWriter, Contents, MissingTransfer, Written};
 pub(crate) use self::place::{Place, Unfinished};
 pub(crate) use self::restore::restore_plaintext;
 pub use self::restore::{Restored, clear_unfinished, restore, restore_stream};
 pub use self::seal::HEAD_BYTES;
+use crate::core::error::{EngineError, StorageFault};
+use crate::keys::KeyStoreError;
 pub use crate::profile::settings::{ShellSettings, portable_settings};
+use crate::profile::{NotWritable, ProfileError};
 
 /// The most groups of a backup. A file with more of them, each a database, isn't read on.
 pub const GROUPS_MAX: usize = 100;

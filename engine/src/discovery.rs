@@ -1,7 +1,7 @@
 //! Discovers relays on the local network, and finds a relay again when it stops answering.
 //!
 //! [`Discovery`] is the mDNS browser, and [`Finder`] the search built on it. The rules are in
-//! [`crate::core::discovery::neighbourhood`] and [`crate::core::discovery::finding`]. This module connects only to an
+//! `core::discovery::neighbourhood` and `core::discovery::finding`. This module connects only to an
 //! address that was announced or that the relay list allows, never sends anything to a relay that
 //! hasn't proven its key, and never logs an address, a key or a name.
 //!

@@ -6,7 +6,7 @@
 //! no group state. The test leaves nothing on the relay, never retries and fixes nothing.
 //!
 //! Each step is reported when it ends, with its duration and, if it failed, the likely cause from
-//! [`crate::core::discovery::diagnosis`]. A step that depends on a failed one is reported as skipped. All
+//! `core::discovery::diagnosis`. A step that depends on a failed one is reported as skipped. All
 //! ports are probed concurrently, so that a single fault is diagnosed within 15 s. No conclusion is
 //! drawn from a closed port until a relay has proven its key at the other one.
 //!
@@ -39,10 +39,10 @@ use tokio::time::{Instant, timeout};
 
 use self::ports::{PortsProbe, Target};
 use self::web::WebProbe;
-pub use crate::core::discovery::diagnosis::ClockWitnesses;
 pub use crate::core::discovery::diagnosis::remedy::firewall_remedies;
 pub use crate::core::discovery::diagnosis::{
-    Cause, ClockOf, Door, Mend, MendedAt, Program, RelayStep, RelayStepFailure, System,
+    Cause, ClockOf, ClockWitnesses, Door, Mend, MendedAt, Program, RelayStep, RelayStepFailure,
+    System,
 };
 use crate::core::discovery::diagnosis::{ClockFacts, Facts, PortFact, diagnose, mends};
 use crate::core::discovery::relay_url::RelayUrl;

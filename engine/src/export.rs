@@ -13,15 +13,13 @@ use sealpost_protocol::addressing::Addressing;
 
 use crate::backup::{BackupError, Place, Progress, Unfinished};
 use crate::core::group::conversation::addressed::Addressed;
-use crate::os::system_rng;
-
 use crate::core::group::history::{Details, PAGE_ROWS_MAX, StoredMessage};
 use crate::core::group::members::roster::{MemberChange, MemberChangeKind};
 use crate::core::namespace::Namespace;
 use crate::group::OpenError;
 use crate::group::store::{Store, salvage};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore};
-use crate::os::utc;
+use crate::os::{system_rng, utc};
 use crate::profile::{Profile, database_path};
 
 /// What could be read of a group.

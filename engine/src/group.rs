@@ -1,7 +1,7 @@
 //! One device's side of a group.
 //!
 //! The handle, [`Engine`], passes calls to the group's actor. The actor runs
-//! [`Device`](crate::core::group::device::Device), the state machine, and commits its changes to the store.
+//! `Device`, the state machine, and commits its changes to the store.
 
 pub(crate) mod actor;
 pub(crate) mod handle;
@@ -13,22 +13,20 @@ pub use self::handle::backlog::MemberBacklog;
 pub use self::handle::{Engine, EngineBuilder, LeavingWarning, Versions, versions};
 pub use crate::actor::BoxFuture;
 pub use crate::core::group::contact::MemberIssue;
-pub use crate::core::group::conversation::Options;
 pub use crate::core::group::conversation::addressed::Addressed;
-pub use crate::core::group::conversation::{ConversationError, ConversationEvent, Receipts};
-pub use crate::core::group::history::Receipt;
-pub use crate::core::group::history::{
-    Content, DRAFT_BYTES_MAX, Delivery, Details, NoteKind, PAGE_ROWS_MAX, Progress, Reaction,
-    SearchHit, StoredIssue, StoredMessage, StoredNote, UnreadFromPhones,
+pub use crate::core::group::conversation::{
+    ConversationError, ConversationEvent, Options, Receipts,
 };
-pub use crate::core::group::history::{IssueSummary, RepeatedIssue};
+pub use crate::core::group::history::{
+    Content, DRAFT_BYTES_MAX, Delivery, Details, IssueSummary, NoteKind, PAGE_ROWS_MAX, Progress,
+    Reaction, Receipt, RepeatedIssue, SearchHit, StoredIssue, StoredMessage, StoredNote,
+    UnreadFromPhones,
+};
 pub use crate::core::group::members::roster::{MemberChange, MemberChangeKind};
 pub use crate::core::group::membership::Cohesion;
 pub use crate::core::group::membership::change::Attribution;
-pub use crate::core::group::message::Message;
-pub use crate::core::group::message::{AppMessageId, DeliveryState};
-pub use crate::core::group::relays::relay_access::RelayState;
-pub use crate::core::group::relays::relay_access::WaitingCopies;
+pub use crate::core::group::message::{AppMessageId, DeliveryState, Message};
+pub use crate::core::group::relays::relay_access::{RelayState, WaitingCopies};
 pub use crate::core::group::relays::relay_list::{
     AddedServers, GroupRelay, GroupRelays, Hosting, ListedState, RelayKind, RelayListError,
     RemovalImpact,

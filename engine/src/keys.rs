@@ -20,15 +20,14 @@ pub(crate) mod passphrase;
 
 use std::io;
 
-use rand_core::Rng as _;
-use zeroize::Zeroizing;
-
-use crate::os::system_rng;
-
 pub use item::{GroupKeys, Identity, IdentityId, KeyItem, KeyItemName};
 pub use key_file::{KeyFileStore, PassphraseFileStore};
 pub use keychain::KeychainStore;
 pub use memory::MemoryStore;
+use rand_core::Rng as _;
+use zeroize::Zeroizing;
+
+use crate::os::system_rng;
 
 /// A store of key items, addressed by name.
 pub trait KeyStore: Send + Sync + 'static {

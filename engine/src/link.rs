@@ -1,6 +1,6 @@
 //! Links: pairings of two devices without a group, such as a computer and a phone.
 //!
-//! This module does the I/O for the state machines of [`crate::core::link`], which hold the rules
+//! This module does the I/O for the state machines of `core::link`, which hold the rules
 //! of delivery and pairing (`docs/wire/link.md`). One thread owns the encrypted store, its key and
 //! the relay connections of all of a profile's links.
 //!
@@ -29,12 +29,10 @@ pub use links::{Links, LinksOptions, PairingOptions};
 pub use transport::{LinkAddress, LinkTransport, WatchSink};
 
 pub use crate::core::discovery::relay_url::{RelayUrl, RelayUrlError};
-pub use crate::core::link::LinkName;
 pub use crate::core::link::pairing::{PairingFailure, PairingPhase};
-pub use crate::core::link::phone_feed;
 pub use crate::core::link::timing::{ACK_DELAY_MS, OUTBOX_ROWS_MAX, WATCH_SILENCE_MS};
 pub use crate::core::link::{
-    Answer, Done, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders, RowFailure,
-    WatchClose, WatchEvent,
+    Answer, Done, LinkName, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders,
+    RowFailure, WatchClose, WatchEvent, phone_feed,
 };
 pub use crate::net::LinkFailure;

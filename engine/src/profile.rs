@@ -29,8 +29,7 @@ use crate::core::error::StorageFault;
 use crate::core::namespace::Namespace;
 pub use crate::core::profile_id::ProfileId;
 use crate::db;
-use crate::os::system_rng;
-use crate::os::{durable_file, mutex};
+use crate::os::{durable_file, mutex, system_rng};
 
 /// The format of `profile.json` that this version writes.
 const FORMAT: u32 = 1;

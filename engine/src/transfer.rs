@@ -3,7 +3,7 @@
 //! A *transfer* is a set of files sent together. Its *offer* is the message that carries its key,
 //! and the offer's position in the history identifies the transfer. Chunks use separate connections
 //! and are stored outside the database, so messages never wait for a transfer.
-//! [`crate::core::transfer`] makes the decisions, and this module does the I/O.
+//! `core::transfer` makes the decisions, and this module does the I/O.
 //!
 //! Invariants: a count of chunks is recorded only after those chunks are durable, and at most one
 //! job works on a transfer.

@@ -1,6 +1,6 @@
 //! Magic Wormhole connections, which two devices open with a short code.
 //!
-//! This module connects the state machines of [`crate::core::wormhole`] to a mailbox server.
+//! This module connects the state machines of `core::wormhole` to a mailbox server.
 //!
 //! - A [`Meeting`] is an in-memory wormhole. Its caller stores or shows the data that it receives.
 //! - [`Wormholes`] are a profile's lasting wormholes, which are stored and share one actor thread.
@@ -22,11 +22,6 @@ mod store;
 pub(crate) mod transit;
 mod wormholes;
 
-pub use self::lookup::has_sender;
-pub use crate::core::wormhole::hand_over;
-pub use crate::core::wormhole::machine::SendError;
-pub use crate::core::wormhole::timing::CODE_LIFE_MS;
-pub use crate::core::wormhole::{Start, WormholeEnd, WormholeEvent, WormholeTrouble};
 pub use course::Standing;
 pub use error::WormholesError;
 pub use event::{WormholesEvent, WormholesEvents};
@@ -36,3 +31,8 @@ pub use meeting::{Meeting, MeetingEvent};
 pub use name::WormholeName;
 pub use server::Server;
 pub use wormholes::{Wormholes, WormholesOptions};
+
+pub use self::lookup::has_sender;
+pub use crate::core::wormhole::machine::SendError;
+pub use crate::core::wormhole::timing::CODE_LIFE_MS;
+pub use crate::core::wormhole::{Start, WormholeEnd, WormholeEvent, WormholeTrouble, hand_over};

@@ -15,6 +15,7 @@ use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
 use rand_core::CryptoRng;
 use thiserror::Error;
+pub use wire::{EnvelopeError, Received, SealedEnvelope};
 use zeroize::Zeroizing;
 
 use crate::kdf::hkdf;
@@ -24,8 +25,6 @@ use crate::limit::{
     BODY_BYTES_MAX, END_TO_END_VERSION, ENVELOPE_BYTES_MAX, KEY_BYTES, SEQUENCE_MAX,
 };
 use crate::message_id::MessageId;
-
-pub use wire::{EnvelopeError, Received, SealedEnvelope};
 
 /// The size of the context (version, ephemeral key and recipient key), which is an input to the key
 /// derivation, the associated data and the signature.

@@ -13,8 +13,12 @@ mod suite;
 
 use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
+pub use encapsulation::{Encapsulation, Hint};
+pub use prekey::{Prekey, PrekeyId, PrekeySecret};
 use prost::{decode_length_delimiter, encode_length_delimiter, length_delimiter_len};
 use rand_core::CryptoRng;
+pub use status::PrekeyStatus;
+pub(crate) use status::WirePrekeyStatus;
 use thiserror::Error;
 use zeroize::Zeroizing;
 
@@ -24,11 +28,6 @@ use crate::label;
 use crate::limit::{
     ENVELOPE_BYTES_MAX, KEY_BYTES, SEALED_KEY_BYTES, TAG_BYTES, WRAPPER_HINT_BYTES,
 };
-
-pub use encapsulation::{Encapsulation, Hint};
-pub use prekey::{Prekey, PrekeyId, PrekeySecret};
-pub use status::PrekeyStatus;
-pub(crate) use status::WirePrekeyStatus;
 
 /// The key and length of protobuf field 3, the recipient, which only [`with_recipient`] adds.
 const RECIPIENT_HEADER: &[u8] = &[0x1a, 0x20];

@@ -26,8 +26,12 @@ mod wormholes;
 
 use std::sync::Arc;
 
+pub use import::{ImportError, Imported};
+pub use operator::{is_unused, open_operator};
 use sealpost_protocol::key::NoisePublic;
+pub use tls::check_tls_files;
 use tokio_util::sync::{CancellationToken, DropGuard};
+pub use transfers::{BucketError, BucketVariableError, check_bucket_variables};
 
 use self::database::Database;
 use self::inboxes::ClusterInboxes;
@@ -41,11 +45,6 @@ use crate::files::Files;
 use crate::os::clock::Clock;
 use crate::start_error::StartError;
 use crate::store::database_error::DatabaseError;
-
-pub use import::{ImportError, Imported};
-pub use operator::{is_unused, open_operator};
-pub use tls::check_tls_files;
-pub use transfers::{BucketError, BucketVariableError, check_bucket_variables};
 
 /// A connection to the store of a cluster. It reconnects by itself until it is dropped, and runs on
 /// the tokio runtime that it was made on.

@@ -20,10 +20,6 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use sealpost_protocol::limit;
-
-use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
-
 pub use authority::Authority;
 pub use cluster::{BucketConfig, ClusterConfig};
 pub use dsn::Dsn;
@@ -31,10 +27,13 @@ pub(crate) use dsn::Verification;
 pub use effective::effective_toml;
 pub use files::FilesConfig;
 pub use options::{AccessMode, Options};
+use sealpost_protocol::limit;
 pub use settings::{Settings, SuppliedKey};
 pub use transit::TransitConfig;
 pub use web::{Claims, Hosts, TlsFiles, WebConfig};
 pub use wormhole::WormholeConfig;
+
+use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
 
 /// Everything a relay needs to know but its key and its clock.
 #[derive(Clone, Debug, Eq, PartialEq)]

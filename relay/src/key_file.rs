@@ -19,8 +19,7 @@ use sealpost_protocol::key::NoiseSecret;
 use zeroize::Zeroizing;
 
 use crate::os::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
-use crate::os::system_rng;
-use crate::os::text_file;
+use crate::os::{system_rng, text_file};
 
 /// Why there is no key. Paths are not repeated; the caller knows which one it gave.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]

@@ -12,11 +12,10 @@ mod wormhole;
 
 use std::time::Duration;
 
-use sealpost_protocol::key::NoisePublic;
-use sealpost_protocol::limit;
-
 pub use rates::Rate;
 pub(crate) use rates::{Rates, TokenBucket};
+use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::limit;
 pub(crate) use web::AddressKey;
 pub use web::{MailboxLimits, WebLimits};
 pub(crate) use wormhole::{WORMHOLE_QUEUE_BYTES_MAX, WORMHOLE_QUEUES_BYTES_MAX};

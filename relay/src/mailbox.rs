@@ -17,15 +17,14 @@ mod direction;
 mod index;
 mod memory;
 
-use sealpost_protocol::limit;
-use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
-use sha2::{Digest as _, Sha256};
-use subtle::ConstantTimeEq as _;
-
 pub(crate) use direction::DirectionSlots;
 pub use index::MailboxSums;
 pub(crate) use index::{Mailbox, MailboxIndex};
 pub use memory::MemoryMailboxes;
+use sealpost_protocol::limit;
+use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
+use sha2::{Digest as _, Sha256};
+use subtle::ConstantTimeEq as _;
 
 /// What a relay keeps of a token: its SHA-256.
 #[derive(Clone, Copy)]

@@ -50,23 +50,9 @@ use std::future::Future;
 use std::pin::Pin;
 use std::sync::Arc;
 
-use bytes::Bytes;
-use sealpost_protocol::extension::Rejection;
-use sealpost_protocol::key::NoisePublic;
-use sealpost_protocol::link::key::{Direction, MailboxId};
-use tokio::sync::{Notify, OwnedSemaphorePermit, oneshot};
-
-use self::database_error::DatabaseError;
-use self::shares::ShareLease;
-use self::sql::SqlError;
-use crate::limits::InboxUsage;
-use crate::mailbox::{
-    Claimed, DirectionHead, MailboxAccess, MailboxIndex, MailboxSums, Making, Page, PageIndex,
-    Refusal, Stored,
-};
-
 pub use access_table::{AccessError, Quota, TokenUsage};
 pub use backup::{BackupError, BackupProgress, back_up};
+use bytes::Bytes;
 pub(crate) use inboxes::{CHUNK_BLOBS_MAX, CHUNK_BYTES_MAX, check_room};
 pub use inboxes::{Capacity, InboxWatch, Sums};
 pub use mailboxes::{MailboxWatch, WatchEnd, WatchFrame, WatchRefusal};
@@ -77,11 +63,24 @@ pub(crate) use operator::{AccessJob, AccessTables};
 pub(crate) use registry::Registry;
 pub use schema::StoreOpenError;
 pub(crate) use schema::open_exclusively;
+use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::link::key::{Direction, MailboxId};
 pub(crate) use spool::SpoolFolder;
 pub use sqlite::SqliteStore;
+use tokio::sync::{Notify, OwnedSemaphorePermit, oneshot};
 pub(crate) use wormhole_table::{Counters, WormholeSums};
 pub(crate) use wormholes::{Interruption, Live, WormholeClient, WormholeStore};
 pub use writer::WriterPace;
+
+use self::database_error::DatabaseError;
+use self::shares::ShareLease;
+use self::sql::SqlError;
+use crate::limits::InboxUsage;
+use crate::mailbox::{
+    Claimed, DirectionHead, MailboxAccess, MailboxIndex, MailboxSums, Making, Page, PageIndex,
+    Refusal, Stored,
+};
 
 /// The storage interface for inboxes. Every method may be called from any thread. Methods don't
 /// block on reads or writes of the disk; they return a future or a ticket instead.

@@ -10,13 +10,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::Context as _;
+use sealpost_client::view::Place;
+use sealpost_client::window::WindowSession;
+use sealpost_client::{Mode, Setup, log};
 use sha2::{Digest as _, Sha256};
 // The exit handlers of SQLCipher would crash other threads (`docs/design/storage.md#exiting`).
 use signal_hook::low_level::exit;
 use tauri::{AppHandle, DragDropEvent, Manager as _, RunEvent, WindowEvent};
 use tokio::sync::{mpsc, watch};
 
-use crate::commands;
 use crate::desktop::Desktop;
 use crate::log_file::LogFile;
 use crate::notification::board::{Answer, Topic};
@@ -25,11 +27,7 @@ use crate::second_start::{self, HandOver, Request};
 use crate::start_at_login::LoginEntry;
 use crate::tray::{TrayChoice, TrayEvent};
 use crate::window_frame::FrameFile;
-use crate::{failure, global_shortcut, rendering, screen_lock, tray, web_view};
-use sealpost_client::log;
-use sealpost_client::view::Place;
-use sealpost_client::window::WindowSession;
-use sealpost_client::{Mode, Setup};
+use crate::{commands, failure, global_shortcut, rendering, screen_lock, tray, web_view};
 
 /// Runs the app until it is quit. A failure before there is a window is shown in a dialog, and ends
 /// the process; every later one has a screen.

@@ -6,20 +6,6 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use image::RgbaImage;
-use serde::Serialize;
-use tauri::{AppHandle, Manager as _};
-use tauri_plugin_dialog::{DialogExt as _, FileDialogBuilder, MessageDialogKind};
-
-use crate::clipboard::Clipboard;
-use crate::drag;
-use crate::event_queue::EventQueue;
-use crate::keep_awake::KeepAwake;
-use crate::main_window::MainWindow;
-use crate::notification::board::{Answer, Board, Topic};
-use crate::start_at_login::LoginEntry;
-use crate::tray::{self, Tray, TrayEvent};
-use crate::window_frame::FrameFile;
-use crate::{browser, file_manager, global_shortcut};
 use sealpost_client::notification::Subject;
 use sealpost_client::notification::words::Words;
 use sealpost_client::texts::CurrentCatalogue;
@@ -30,6 +16,19 @@ use sealpost_client::view::{
 };
 use sealpost_client::window::{Closing, FileProposal, LoginStart, Pick, TrayView, Window};
 use sealpost_client::{Error, ErrorCode};
+use serde::Serialize;
+use tauri::{AppHandle, Manager as _};
+use tauri_plugin_dialog::{DialogExt as _, FileDialogBuilder, MessageDialogKind};
+
+use crate::clipboard::Clipboard;
+use crate::event_queue::EventQueue;
+use crate::keep_awake::KeepAwake;
+use crate::main_window::MainWindow;
+use crate::notification::board::{Answer, Board, Topic};
+use crate::start_at_login::LoginEntry;
+use crate::tray::{self, Tray, TrayEvent};
+use crate::window_frame::FrameFile;
+use crate::{browser, drag, file_manager, global_shortcut};
 
 /// A desktop with one window and perhaps a tray.
 pub struct Desktop {

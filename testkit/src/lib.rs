@@ -41,10 +41,9 @@ pub mod tier;
 pub mod wait;
 
 // These are dependencies for their features alone; see the manifest.
-use {crypto_secretbox as _, proptest as _};
-
 pub use clock::TestClock;
+use crypto_secretbox as _;
 pub use log::CapturedLog;
+use proptest as _;
 pub use relay::{TestRelay, TestRelayBuilder, loopback_config, without_rates};
-
 pub use sealpost_engine::system_rng;

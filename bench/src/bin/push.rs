@@ -16,9 +16,8 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use sealpost_bench::open_relay;
 use sealpost_bench::session::Session;
-use sealpost_bench::system_rng;
+use sealpost_bench::{open_relay, system_rng};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_relay::Relay;

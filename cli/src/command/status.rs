@@ -1,9 +1,8 @@
 //! `status`: where this device stands in its groups, and whether their relays answer.
 
-use sealpost_client::ErrorCode;
 use sealpost_client::doctor::probe;
-use sealpost_client::read_address;
 use sealpost_client::view::{DeviceStates, GroupView, RelayCheck};
+use sealpost_client::{ErrorCode, read_address};
 
 use super::group_relays::{check_unless_one_server, is_worth_listing, main_relay};
 use crate::arguments::InGroup;

@@ -214,7 +214,10 @@ fn every_issue_is_told_in_three_sentences_of_its_own() {
 
 #[test]
 fn each_situation_has_a_code_and_sentences_of_its_own() {
-    use {CodeError as C, LinkFailure as F, LinkTrouble as T, PairingFailure as P};
+    use CodeError as C;
+    use LinkFailure as F;
+    use LinkTrouble as T;
+    use PairingFailure as P;
     let mut all = vec![
         of(LinksError::UnknownLink),
         of(LinkEnd::ClaimsClosed),

@@ -14,8 +14,7 @@ use crate::media::qr_code;
 use crate::phones::{PairingRequest, Servers};
 use crate::profile::host_name;
 use crate::profile::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
-use crate::relay::IfBusy;
-use crate::relay::replace_key;
+use crate::relay::{IfBusy, replace_key};
 use crate::view::{RelayChoice, RelayCode, SetRelayPorts, StartPhonePairing};
 
 /// As long as Tailscale allows itself for a certificate.

@@ -10,8 +10,7 @@ use sealpost_engine::wormhole::hand_over::{HandOverEnd, Stage};
 use super::{Codes, HandedOver, Which, is_offer_open, link};
 use crate::error::Error;
 use crate::groups::relays::is_home_dropped;
-use crate::media::passive_file;
-use crate::media::qr_code;
+use crate::media::{passive_file, qr_code};
 use crate::view::{
     CodeDetails, CodeFiles, CodeRelayKind, CodeRelayView, CodeStep, CodeView, CodesView, FileItem,
     TransferState, TransferView,

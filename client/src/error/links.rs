@@ -1,11 +1,10 @@
 //! Errors of links, typed codes and wormholes.
 
-use sealpost_engine::OpenError;
-use sealpost_engine::StorageFault;
 use sealpost_engine::link::{LinkEnd, LinkTrouble, LinksError, RelayUrlError};
 use sealpost_engine::transfer::by_code::Status;
 use sealpost_engine::wormhole::hand_over::HandOverEnd;
 use sealpost_engine::wormhole::{WormholeTrouble, WormholesError, WormholesTrouble};
+use sealpost_engine::{OpenError, StorageFault};
 use sealpost_protocol::link::code::CodeError as LinkCodeError;
 use sealpost_protocol::wormhole::code::CodeError;
 use sealpost_protocol::wormhole::uri::UriError;

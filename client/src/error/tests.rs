@@ -63,7 +63,9 @@ macro_rules! assert_converted {
 
 #[test]
 fn errors_of_profiles_and_keys() {
-    use {KeyStoreError as K, NotWritable as N, ProfileError as P};
+    use KeyStoreError as K;
+    use NotWritable as N;
+    use ProfileError as P;
     assert_converted! {
         P::InvalidName => "profile-name-invalid",
         P::InUse { pid: None } => "profile-in-use",
@@ -120,7 +122,10 @@ fn errors_of_backups() {
 
 #[test]
 fn errors_of_groups() {
-    use {ConversationError as C, EngineError as E, RelayListError as R, StorageFault as S};
+    use ConversationError as C;
+    use EngineError as E;
+    use RelayListError as R;
+    use StorageFault as S;
     assert_converted! {
         S::Unavailable => "storage/unavailable kind=unavailable",
         S::Full => "storage/full kind=full",
@@ -168,7 +173,9 @@ fn errors_of_groups() {
 
 #[test]
 fn errors_of_connections() {
-    use {ConnectFailure as C, LinkFailure as L, PathFault as P};
+    use ConnectFailure as C;
+    use LinkFailure as L;
+    use PathFault as P;
     assert_converted! {
         C::NameNotFound => "relay-unreachable/nameNotFound",
         C::Refused => "relay-unreachable/refused",
@@ -229,8 +236,9 @@ fn errors_of_the_embedded_relay() {
 
 #[test]
 fn errors_of_addresses_and_invitations() {
+    use AddressError as A;
     use InvitationError::{self as I, Address, Token};
-    use {AddressError as A, TokenError as T};
+    use TokenError as T;
     assert_converted! {
         A::Empty => "relay-address-invalid/empty part=empty",
         A::TooLong { bytes: 1 } => "relay-address-invalid/tooLong part=length",
@@ -275,7 +283,9 @@ fn errors_of_addresses_and_invitations() {
 
 #[test]
 fn errors_of_files() {
-    use {Failure as F, SourceError as S, TransferError as T};
+    use Failure as F;
+    use SourceError as S;
+    use TransferError as T;
     let path = PathBuf::new;
     assert_converted! {
         S::Missing(path()) => "file-source-unusable/missing kind=missing",
@@ -314,7 +324,9 @@ fn errors_of_files() {
 
 #[test]
 fn errors_of_short_codes() {
-    use {CodeError as C, FileFailure as F, HandOverEnd as H};
+    use CodeError as C;
+    use FileFailure as F;
+    use HandOverEnd as H;
     assert_converted! {
         C::Empty => "code-invalid/empty part=empty",
         C::TooLong => "code-invalid/tooLong part=tooLong",
@@ -361,9 +373,13 @@ fn errors_of_short_codes() {
 
 #[test]
 fn errors_of_links() {
+    use LinkCodeError as C;
     use LinkEnd::Pairing;
-    use {LinkCodeError as C, LinkTrouble as T, LinksError as E, OpenError as O};
-    use {PairingFailure as P, StorageFault as S};
+    use LinkTrouble as T;
+    use LinksError as E;
+    use OpenError as O;
+    use PairingFailure as P;
+    use StorageFault as S;
     assert_converted! {
         Error::of_links(O::KeyStore(KeyStoreError::WrongPassphrase)) => "passphrase-wrong",
         Error::of_links(O::KeysMissing) => "phones-lost/keyMissing kind=keyMissing",
@@ -416,8 +432,11 @@ fn errors_of_links() {
 
 #[test]
 fn errors_of_lasting_wormholes() {
+    use OpenError as O;
+    use StorageFault as S;
+    use WormholeTrouble as R;
+    use WormholesError as E;
     use WormholesTrouble::{self as T, Relay};
-    use {OpenError as O, StorageFault as S, WormholeTrouble as R, WormholesError as E};
     assert_converted! {
         Error::of_wormholes(O::KeyStore(KeyStoreError::WrongPassphrase)) => "passphrase-wrong",
         Error::of_wormholes(O::KeysMissing) => "wormhole-problem/keyMissing",

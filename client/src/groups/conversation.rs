@@ -16,15 +16,14 @@ use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::message_id::MessageId;
 
 use self::cache::Cache;
+pub(super) use self::messages::max_text_bytes;
+pub(crate) use self::messages::message_at;
 use self::messages::{ATTRIBUTE_BYTES_MAX, too_large};
 use super::files::Files;
 use super::scope::Scope;
 use crate::error::{Error, ErrorCode};
 use crate::view::timeline::provenance;
 use crate::view::{EditMessage, FindMessage, MessageView, Provenance, React};
-
-pub(super) use self::messages::max_text_bytes;
-pub(crate) use self::messages::message_at;
 
 /// One group's messages, and what its view shows of them.
 pub(crate) struct Conversation {

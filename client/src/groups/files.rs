@@ -20,8 +20,12 @@ use sealpost_engine::transfer::{Destination, ForCaller, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
 
+pub(crate) use self::reading::count_file_messages;
 use self::reading::file_positions;
+pub(super) use self::reading::file_rows_after;
+pub(crate) use self::sending::{read_sources, thumbnail_of};
 use self::view::transfer_view;
+pub(super) use self::view::upload_state;
 use super::Groups;
 use super::conversation::message_at;
 use super::scope::Scope;
@@ -29,11 +33,6 @@ use crate::error::{Error, ErrorCode, destination_not_unicode, invalid};
 use crate::profile::settings::FETCH_ALL_GROUPS;
 use crate::view::event::Event;
 use crate::view::{FileSpace, SaveFile, TransferChanged, TransferView};
-
-pub(crate) use self::reading::count_file_messages;
-pub(super) use self::reading::file_rows_after;
-pub(crate) use self::sending::{read_sources, thumbnail_of};
-pub(super) use self::view::upload_state;
 
 /// The maximum number of transfer change notifications that are coalesced into one batch.
 const CHANGES_PER_ROUND: usize = 1_024;

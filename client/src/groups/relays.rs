@@ -11,17 +11,16 @@ use sealpost_engine::tasks::idle;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
 
+pub(crate) use self::probing::address_to_test;
+pub(super) use self::view::{change_view, relay_error};
 use self::view::{relay_name, removal_outcome};
+pub(crate) use self::view::{relay_view, relays_view};
 use super::membership::member_id;
 use super::{Groups, read_address};
 use crate::error::{Error, ErrorCode, connection_error};
 use crate::view::{
     AddRelay, GroupRelayView, MemberIn, RelayChangeView, RelayIn, RemovalPreview, SetApproval,
 };
-
-pub(crate) use self::probing::address_to_test;
-pub(super) use self::view::{change_view, relay_error};
-pub(crate) use self::view::{relay_view, relays_view};
 
 /// The fewest hexadecimal digits of a key that select a relay.
 const KEY_PREFIX_DIGITS_MIN: usize = 8;

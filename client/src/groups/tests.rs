@@ -2,9 +2,8 @@
 
 use sealpost_engine::doctor::ClockWitnesses;
 
-use super::*;
-
 pub(crate) use super::view::cohesion_view;
+use super::*;
 
 impl Groups {
     /// Removes the open groups from the list, as closing does. The returned closure restores them.

@@ -9,13 +9,12 @@ use sealpost_engine::group::{Cohesion, Engine, StoredMessage};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::RefusalReason;
 
-use super::ListedPhone;
 use super::conversation::max_text_bytes;
 use super::device_info::Devices;
 use super::membership::known_members;
 use super::relay_state::waiting_views;
 use super::relays::relay_error;
-use super::{Group, GroupState, Groups, fingerprint};
+use super::{Group, GroupState, Groups, ListedPhone, fingerprint};
 use crate::error::Error;
 use crate::view::{
     CohesionView, ConnectReason, ConnectionState, ConnectionView, GroupStatus, GroupView,

@@ -12,8 +12,7 @@ use sealpost_protocol::link::feed::{
 use super::Phones;
 use super::addressing::{Audiences, Viewer};
 use crate::groups::Directory;
-use crate::view::timeline::addressee_names;
-use crate::view::timeline::{own_offers, quoted_positions};
+use crate::view::timeline::{addressee_names, own_offers, quoted_positions};
 use crate::view::{
     GroupView, HistoryEntry, HistoryKind, MessageView, Quote, ReactionView, ReadHistory,
 };

@@ -325,9 +325,10 @@ impl From<SendFailure> for FailureReason {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use sealpost_engine::system_rng;
     use sealpost_protocol::key::DeviceSecrets;
+
+    use super::*;
 
     fn to(state: EngineState) -> Delivery {
         let member = DeviceSecrets::generate(&mut system_rng())

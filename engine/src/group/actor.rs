@@ -40,8 +40,6 @@ use sealpost_protocol::pairing_words::pairing_words;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 
-use crate::os::system_rng;
-
 pub(crate) use self::call::{ActorHandle, Routes};
 use self::call::{Answer, Flushed, Input, Query, Shared, StoredCall};
 use self::group::Group;
@@ -67,6 +65,7 @@ use crate::net::monitor::{ClockJumps, MonitorGuard, Notice};
 use crate::net::session::receive::ReceiveCommand;
 use crate::net::vetting::local_networks;
 use crate::os::clock::Clock;
+use crate::os::system_rng;
 
 /// How many inputs may share one commit. A received message takes two.
 const INPUTS_AT_ONCE_MAX: usize = 256;

@@ -12,10 +12,9 @@
 //! sorted by name. Integers are big-endian.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
+use std::{fs, io};
 
 use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
@@ -25,9 +24,8 @@ use zeroize::Zeroizing;
 use super::layout::{check, checked, take, take_slice, take_u32};
 use super::passphrase::{self, Cost, NoKey};
 use super::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
-use crate::os::durable_file;
 use crate::os::mutex::lock;
-use crate::os::system_rng;
+use crate::os::{durable_file, system_rng};
 
 const MAGIC: &[u8; 4] = b"SPKF";
 const FORMAT: u8 = 1;

@@ -28,8 +28,6 @@ use std::time::{Duration, Instant};
 use sealpost_protocol::link::key::Direction;
 use tokio::sync::oneshot;
 
-use crate::os::system_rng;
-
 pub(super) use self::call::ActorHandle;
 use self::call::LinkInput;
 use self::entry::Entry;
@@ -48,6 +46,7 @@ use crate::core::link::{Answer, ClockJump, Link, LinkName, RequestId, WatchClose
 use crate::net::LinkFailure;
 use crate::net::monitor::{ClockJumps, MonitorGuard};
 use crate::os::clock::Clock;
+use crate::os::system_rng;
 use crate::os::tasks::Tasks;
 
 /// How many inputs are taken before the timers are looked at.

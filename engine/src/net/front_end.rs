@@ -129,8 +129,7 @@ mod tests {
     use tokio::io::AsyncReadExt as _;
     use tokio::net::TcpListener;
 
-    use super::FrontEndFault as Fault;
-    use super::*;
+    use super::{FrontEndFault as Fault, *};
 
     #[tokio::test]
     async fn front_end_that_accepts_but_stays_silent_is_reported_as_slow() {

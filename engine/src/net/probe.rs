@@ -87,8 +87,7 @@ mod tests {
         ExpectPushHello, ExpectReceiveHello, PUSH_HELLO_BYTES, RECEIVE_HELLO_BYTES,
     };
     use sealpost_protocol::key::NoiseSecret;
-    use sealpost_protocol::version::PREFIX_BYTES;
-    use sealpost_protocol::version::Prefix;
+    use sealpost_protocol::version::{PREFIX_BYTES, Prefix};
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
 

@@ -25,8 +25,7 @@ use super::{Profile, database_path};
 use crate::core::namespace::Namespace;
 use crate::db::file::beside;
 use crate::keys::{GroupKeys, KeyItemName, KeyStore};
-use crate::os::durable_file;
-use crate::os::system_rng;
+use crate::os::{durable_file, system_rng};
 
 const FILE_NAME: &str = "names";
 const KEY_LABEL: &[u8] = b"sealpost name index key v1\0";

@@ -10,8 +10,7 @@ use std::path::PathBuf;
 use prost::Message;
 use rand_core::Rng as _;
 use sealpost_protocol::limit::LISTING_BYTES_MAX;
-use sealpost_protocol::transfer::FileAttributes;
-use sealpost_protocol::transfer::Listing;
+use sealpost_protocol::transfer::{FileAttributes, Listing};
 
 use super::folder::Modes;
 use super::payload::partial::{Partial, Save};

@@ -25,8 +25,7 @@ use crate::group::store::transfer_requests::TransferRequest;
 use crate::net::session::extension::ExtensionSession;
 use crate::net::timing::{LAST_REQUEST_GRACE, probe_timeout};
 use crate::os::mutex::lock;
-use crate::os::system_rng;
-use crate::os::tasks;
+use crate::os::{system_rng, tasks};
 
 /// The state of the tasks that send a group's requests.
 #[derive(Default)]

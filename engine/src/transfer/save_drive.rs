@@ -4,13 +4,12 @@
 //! must not keep the save from being paused, cancelled or moved, nor the group from closing. All
 //! I/O on it is therefore a [`drive_call`], in a queue that is named after the partial folder.
 
-use std::io;
-use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::thread::sleep;
 use std::time::Duration;
+use std::{io, mem};
 
 use sealpost_protocol::transfer::safe_item_name;
 

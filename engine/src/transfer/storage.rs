@@ -29,8 +29,7 @@ use sha2::{Digest as _, Sha256};
 use super::TransferError;
 use crate::core::group::message::AppMessageId;
 use crate::core::transfer::Failure;
-use crate::os::system_rng;
-use crate::os::{drive, durable_file};
+use crate::os::{drive, durable_file, system_rng};
 
 const RECORD: &str = "record";
 const SOURCE: &str = "source";

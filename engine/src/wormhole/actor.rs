@@ -26,8 +26,6 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, oneshot};
 
-use crate::os::{SystemRng, system_rng};
-
 pub(super) use self::call::ActorHandle;
 use self::call::WormholeInput;
 use self::entry::{Entry, Machine};
@@ -43,6 +41,7 @@ use crate::core::wormhole::Wormhole;
 use crate::net::LinkFailure;
 use crate::net::monitor::{ClockJumps, MonitorGuard};
 use crate::os::clock::Clock;
+use crate::os::{SystemRng, system_rng};
 
 /// How many inputs may share one commit.
 const INPUTS_AT_ONCE_MAX: usize = 512;

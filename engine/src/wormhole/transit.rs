@@ -20,8 +20,6 @@ use sealpost_protocol::wormhole::transit::{CHOSEN, PAIRED, Role, TransitKey};
 use tokio::io::AsyncReadExt as _;
 use tokio::time::{sleep, timeout};
 
-use crate::os::system_rng;
-
 pub(crate) use self::connection::Connection;
 use self::connection::write;
 use self::routes::{Route, routes};
@@ -32,6 +30,7 @@ use crate::net::timing::{
 };
 use crate::net::vetting::Scope;
 use crate::net::{self, Stream, monitor};
+use crate::os::system_rng;
 
 /// Why a transit connection failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,14 +1,13 @@
 //! The keychain against a real Secret Service, and against a played one, each on a private
 //! bus. Every test runs the one ignored test of this file as a child inside its bus.
 
-use std::env;
-use std::fs;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::mpsc::channel;
 use std::thread::sleep;
 use std::time::Duration;
+use std::{env, fs};
 
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::{

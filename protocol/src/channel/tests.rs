@@ -5,8 +5,7 @@ use crate::frame::Frame;
 use crate::key::{NoisePublic, NoiseSecret};
 use crate::limit::{ENVELOPE_BYTES_MAX, FRAME_BYTES_MAX, NOISE_MESSAGE_BYTES_MAX};
 use crate::vectors::{self, Given};
-use crate::version::PREFIX;
-use crate::version::Prefix;
+use crate::version::{PREFIX, Prefix};
 
 const RELAY: &str = "/inputs/relay/noise_private";
 const NK_CLIENT: &str = "/inputs/nk_client_ephemeral_private";

@@ -23,9 +23,7 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::{self, DeviceName};
 use sealpost_protocol::pair::PairBody;
 use sealpost_protocol::token::{PairingSecret, PairingToken};
-use sealpost_protocol::version::Dialect;
-use sealpost_protocol::version::Prefix;
-use sealpost_protocol::version::{PREFIX, Unsupported, check_prefix};
+use sealpost_protocol::version::{Dialect, PREFIX, Prefix, Unsupported, check_prefix};
 
 fn rng() -> ChaCha20Rng {
     ChaCha20Rng::from_seed([7; 32])

@@ -19,8 +19,7 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::pair::PairBody;
 use sealpost_protocol::token::{PairingSecret, PairingToken};
-use sealpost_protocol::version::Prefix;
-use sealpost_protocol::version::{PREFIX, Unsupported};
+use sealpost_protocol::version::{PREFIX, Prefix, Unsupported};
 
 fn rng(seed: [u8; 32]) -> ChaCha20Rng {
     ChaCha20Rng::from_seed(seed)

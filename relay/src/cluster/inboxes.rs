@@ -30,10 +30,9 @@ use crate::limits::{
 };
 use crate::os::lock;
 use crate::store::database_error::DatabaseError;
-use crate::store::sql;
 use crate::store::{
     Blob, BlobId, CHUNK_BLOBS_MAX, CHUNK_BYTES_MAX, Capacity, Chunk, PutRoom, PutTicket, Seconds,
-    StoreError, Sums,
+    StoreError, Sums, sql,
 };
 
 /// The limits on inboxes per query for expired blobs, and per transaction that deletes them.

@@ -18,8 +18,7 @@ use sealpost_protocol::transfer::TransferId;
 use tokio::sync::Notify;
 use tokio_postgres::{Client, Error};
 
-use crate::os::lock;
-use crate::os::system_rng;
+use crate::os::{lock, system_rng};
 
 /// This keeps a `NOTIFY` payload below PostgreSQL's limit of 8,000 bytes.
 const TOPICS_PER_PAYLOAD: usize = 120;

@@ -18,8 +18,6 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, PayloadKey, TransferId};
 use tokio::task::JoinHandle;
 
-use crate::os::system_rng;
-
 pub use self::bucket::{BucketError, BucketVariableError, check_bucket_variables};
 pub(super) use self::chunks::{ChunkError, ChunkKey, ChunkStorage, chunk_storage};
 use self::records::{Failure, Found, LATEST, Records};
@@ -27,7 +25,7 @@ use super::database::Database;
 use super::notifier::Topic;
 use crate::files::record::Record;
 use crate::files::{Buffer, Files, Transfers, Upload, UploadRequest};
-use crate::os::lock;
+use crate::os::{lock, system_rng};
 use crate::store::database_error::DatabaseError;
 
 #[derive(Clone)]

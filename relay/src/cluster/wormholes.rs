@@ -19,8 +19,7 @@ use super::totals::{Kind, Tally, Totals};
 use super::transaction::{Mode, Transaction};
 use crate::config::Config;
 use crate::limits::WORMHOLE_QUEUE_BYTES_MAX;
-use crate::os::lock;
-use crate::os::system_rng;
+use crate::os::{lock, system_rng};
 use crate::store::sql::{self, Sql, values};
 use crate::store::wormhole_transaction::{Replay, SqlTransaction, replay};
 use crate::store::{

@@ -8,13 +8,12 @@ mod syntax;
 use std::path::PathBuf;
 use std::time::Duration;
 
+pub(super) use parameters::Parameters;
 use tokio_postgres::Config;
 use tokio_postgres::config::{ChannelBinding, SslMode, SslNegotiation, TargetSessionAttrs};
 
 use self::parameters::Refused;
 use super::{ConfigError, Place};
-
-pub(super) use parameters::Parameters;
 
 /// How long a host that doesn't answer delays the next one, unless the DSN says otherwise.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);

@@ -4,8 +4,9 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use super::WormholeConfig;
-use super::{CONNECTIONS, ConfigError, Reason, check_deadline, check_range, invalid};
+use super::{
+    CONNECTIONS, ConfigError, Reason, WormholeConfig, check_deadline, check_range, invalid,
+};
 use crate::limits::{Rate, WebLimits};
 
 /// Everything the web endpoint needs to know. See [`crate::Relay::open_web`].

@@ -19,6 +19,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Json, Router};
+pub(crate) use metrics_page::Source;
 use sealpost_protocol::version::Unsupported;
 use serde::Serialize;
 use tokio::net::TcpListener;
@@ -30,8 +31,6 @@ use crate::endpoints::listener::Acceptor;
 use crate::endpoints::web::{Deadline, TimedStream, WebStream};
 use crate::limits::HealthLimits;
 use crate::metrics;
-
-pub(crate) use metrics_page::Source;
 
 /// How long an answer waits for the access mode and the statistics. The store may be stuck.
 const REFRESH_TIMEOUT: Duration = Duration::from_secs(1);
@@ -173,14 +172,12 @@ const NO_ADDRESS: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::UN
 
 #[cfg(test)]
 mod tests {
+    use sealpost_protocol::key::NoiseSecret;
+    use sealpost_testkit::wait::within;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpStream;
 
-    use sealpost_testkit::wait::within;
-
     use super::*;
-    use sealpost_protocol::key::NoiseSecret;
-
     use crate::backend::local;
     use crate::config::{Config, Options, everywhere};
     use crate::endpoints::listener::{listen, local_port};

@@ -8,12 +8,18 @@ mod page_body;
 mod route;
 mod watch;
 
+pub(crate) use answer::{EXPOSED, Problem, empty, json};
 use axum::RequestPartsExt as _;
 use axum::body::Body;
 use axum::extract::ws::WebSocketUpgrade;
 use axum::http::header::{AUTHORIZATION, SEC_WEBSOCKET_PROTOCOL};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, Response, StatusCode};
+pub(crate) use route::BASE;
+use route::WATCH_PROTOCOL;
+pub use route::{
+    DirectionRequest, MailboxRequest, Route, RouteError, bearer_of_header, bearer_of_protocols,
+};
 use sealpost_protocol::link::key::LinkToken;
 
 use self::page_body::{PageBody, Reading, Slots};
@@ -23,13 +29,6 @@ use crate::backend::Place;
 use crate::config::Claims;
 use crate::mailbox::MailboxAccess;
 use crate::store::WatchRefusal;
-
-pub(crate) use answer::{EXPOSED, Problem, empty, json};
-pub(crate) use route::BASE;
-use route::WATCH_PROTOCOL;
-pub use route::{
-    DirectionRequest, MailboxRequest, Route, RouteError, bearer_of_header, bearer_of_protocols,
-};
 
 /// Answers a request whose path begins with [`BASE`] and that has passed the checks of every
 /// request.

@@ -32,6 +32,8 @@ use axum::http::header::{
 };
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
+pub use files::{ChunkAnswer, ChunkRequest, PhoneFiles};
+pub use forwarding::answer_forwarded;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -39,6 +41,7 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use sealpost_protocol::limit::{PUSH_SESSION_PATH, RECEIVE_SESSION_PATH};
 use sealpost_protocol::link::key::MailboxId;
 use sealpost_protocol::transfer::TransferId;
+pub use tls::check_certificate;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
@@ -54,7 +57,6 @@ use self::forwarding::Computers;
 use self::front_end::FrontEnd;
 use self::host::{From, Names};
 pub(crate) use self::stream::{Deadline, TimedStream, WebStream};
-
 use self::tls::Tls;
 use super::link::{self, EXPOSED, Problem};
 use super::native::{NativeEndpoint, SessionKind};
@@ -69,10 +71,6 @@ use crate::limits::{AddressKey, WebLimits};
 use crate::metrics::WebMetrics;
 use crate::os::clock::Clock;
 use crate::start_error::{Port, StartError};
-
-pub use files::{ChunkAnswer, ChunkRequest, PhoneFiles};
-pub use forwarding::answer_forwarded;
-pub use tls::check_certificate;
 
 /// Bytes of a request's header block.
 const HEADER_BYTES_MAX: usize = 16 * 1_024;

@@ -15,8 +15,7 @@ use tokio::sync::watch;
 
 use super::record::Record;
 use super::{Buffer, LocalTransfers, Upload, UploadRequest};
-use crate::os::lock;
-use crate::os::system_rng;
+use crate::os::{lock, system_rng};
 
 /// The locks and the change notifier of one transfer id, shared by all sessions that use the id.
 pub(super) struct Transfer {

@@ -1,8 +1,7 @@
 //! Error messages for operators, which say what happened, why, and what to do.
 
-use std::fmt;
-use std::io;
 use std::path::Path;
+use std::{fmt, io};
 
 use sealpost_protocol::address::AddressError;
 use sealpost_relay::key_file::KeyFileError;

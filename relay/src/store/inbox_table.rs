@@ -300,8 +300,7 @@ fn write_totals(transaction: &Transaction<'_>, batch: &InboxBatch) -> sql::Resul
 
 #[cfg(test)]
 mod tests {
-    use super::super::PutTicket;
-    use super::super::{PutRoom, schema};
+    use super::super::{PutRoom, PutTicket, schema};
     use super::*;
     use crate::limits::StoreLimits;
 

@@ -15,9 +15,8 @@ use sealpost_protocol::link::key::{Direction, MailboxId};
 use tokio::sync::oneshot;
 
 use super::inboxes::SharedInboxes;
-use super::mailbox_rows;
 use super::mailboxes::{Changed, SharedMailboxes};
-use super::{MailboxError, PutRoom, StoreError, StoreOpenError};
+use super::{MailboxError, PutRoom, StoreError, StoreOpenError, mailbox_rows};
 use crate::limits::charged_bytes;
 use crate::mailbox::{
     Change, Claimed, EnvelopeDigest, MailboxAccess, MailboxIndex, Making, Refusal, Stored,

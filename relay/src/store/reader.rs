@@ -16,11 +16,10 @@ use sealpost_protocol::link::key::Direction;
 use tokio::sync::Semaphore;
 
 use super::inboxes::Found;
-use super::mailbox_rows;
 use super::schema::open_reader;
 use super::spool::SpoolFolder;
 use super::wal::ReadGate;
-use super::{Blob, BlobId, Chunk, StoreError};
+use super::{Blob, BlobId, Chunk, StoreError, mailbox_rows};
 use crate::metrics::StoreMetrics;
 use crate::os::lock;
 use crate::store::sql::SqlError;

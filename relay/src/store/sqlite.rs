@@ -275,7 +275,6 @@ mod tests {
     use std::time::Duration;
 
     use proptest::prelude::*;
-
     use sealpost_testkit::wait::until;
 
     use super::*;

@@ -1,9 +1,9 @@
 //! Nameplates: the short numbers at the start of wormhole codes, which identify a mailbox.
 
-use rand_core::Rng;
-
 use std::collections::BTreeSet;
 use std::sync::Arc;
+
+use rand_core::Rng;
 
 /// Digits of a nameplate.
 const DIGITS_MAX: usize = 40;

@@ -12,8 +12,7 @@ use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::link::key::{LinkToken, MailboxId};
 use sealpost_protocol::version::Prefix;
 use sealpost_relay::{Hosts, Options, Relay, StartError, SystemClock, WebConfig};
-use sealpost_testkit::system_rng;
-use sealpost_testkit::{CapturedLog, loopback_config};
+use sealpost_testkit::{CapturedLog, loopback_config, system_rng};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 

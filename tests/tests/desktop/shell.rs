@@ -31,7 +31,6 @@ use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use sealpost_tests::fixtures::relay_session::RelaySession;
 use sealpost_tests::fixtures::session_bus::{Notice, NotificationServer, TrayHost};
 use serde_json::{Value, json};
-
 use stage::{HAS_FOCUS, INVITATION_IS, Stage, pair};
 
 /// Puts a blob into the app's inbox that is no message.

@@ -3,9 +3,8 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::Engine;
 use sealpost_engine::clock::{Clock as _, SteppedClock};
-use sealpost_engine::system_rng;
+use sealpost_engine::{Engine, system_rng};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::wrapper::Wrapper;

@@ -1,8 +1,7 @@
 //! The benchmark's fixtures: a relay without limits, a group of two, and its messages.
 
 use futures_util::{StreamExt as _, stream};
-use sealpost_bench::open_relay;
-use sealpost_bench::system_rng;
+use sealpost_bench::{open_relay, system_rng};
 use sealpost_engine::Engine;
 use sealpost_engine::keys::{GroupKeys, KeyItemName, KeyStore};
 use sealpost_protocol::address::RelayAddress;

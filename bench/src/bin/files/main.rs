@@ -17,13 +17,12 @@ mod pipes;
 use std::path::PathBuf;
 
 use anyhow::{Context as _, bail, ensure};
+use peers::{Peers, Route};
 use sealpost_bench::delay;
 use sealpost_bench::group::{Build, Group, Setup};
 use sealpost_bench::source::Source;
 use sealpost_bench::timing::{median, summary};
 use sealpost_tests::fixtures::terminal::say;
-
-use peers::{Peers, Route};
 
 const MIB: u64 = 1 << 20;
 

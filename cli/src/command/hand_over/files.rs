@@ -9,7 +9,8 @@ use sealpost_client::{Error, ErrorCode};
 
 use super::HandOver;
 use crate::arguments::{WormholeReceive, is_stream};
-use crate::command::files::{changes, send::resolve};
+use crate::command::files::changes;
+use crate::command::files::send::resolve;
 use crate::failure::{Exit, Failure};
 use crate::input::{self, Lines, is_path, note_if_path};
 use crate::output::Output;

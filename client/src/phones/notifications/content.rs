@@ -12,8 +12,7 @@ use super::targets::{Channel, Targets};
 use crate::notification::words::words;
 use crate::notification::{NEW_MESSAGES_MAX, NewMessage, Subject, summarize};
 use crate::phones::Phones;
-use crate::texts::PRODUCT_NAME;
-use crate::texts::{Catalogue, CurrentCatalogue, Language};
+use crate::texts::{Catalogue, CurrentCatalogue, Language, PRODUCT_NAME};
 use crate::view::NotificationPrivacy;
 
 /// A phone that is about to be notified.

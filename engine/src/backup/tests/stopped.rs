@@ -1,5 +1,7 @@
 //! Tests of interrupted restores and truncated backups.
 
+use sealpost_protocol::limit::NAME_BYTES_MAX;
+
 use super::super::record;
 use super::super::restore::Staging;
 use super::super::seal::Sealer;
@@ -11,7 +13,6 @@ use crate::group::store::TIME_MS_MAX;
 use crate::keys::passphrase::Cost;
 use crate::keys::{KeyItem, KeyStoreError};
 use crate::profile::ProfileError;
-use sealpost_protocol::limit::NAME_BYTES_MAX;
 
 /// Two groups in a file.
 async fn backup() -> (Home, std::path::PathBuf) {

@@ -14,6 +14,9 @@ mod port;
 pub(crate) mod remedy;
 mod witnesses;
 
+use sealpost_protocol::frame::Refusal;
+
+use self::cause::of_port;
 pub use self::cause::{Cause, ClockOf, Door, MendedAt, Program};
 pub(crate) use self::clock::{CLOCK_OFF_MS, ClockFacts};
 pub use self::network::System;
@@ -22,10 +25,7 @@ pub(crate) use self::port::{PortFact, most_telling};
 pub use self::remedy::Mend;
 pub(crate) use self::remedy::mends;
 pub use self::witnesses::ClockWitnesses;
-
-use self::cause::of_port;
 use crate::core::status::ConnectFailure;
-use sealpost_protocol::frame::Refusal;
 
 /// One step of the test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -86,7 +86,6 @@ pub(crate) use change::{AdmissionDropReason, Attribution, MembershipChange, Memb
 pub use cohesion::Cohesion;
 pub(crate) use issue::{IssueError, Leave};
 pub(crate) use known::{KnownManifest, MembershipSnapshot, Tomb};
-
 use merge::MergeTimer;
 use view::Standing;
 

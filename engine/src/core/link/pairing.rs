@@ -30,6 +30,8 @@ use sealpost_protocol::link::key::{LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::{Kind, PayloadId};
 use sealpost_protocol::link::rotation::Rotation;
 use sealpost_protocol::name;
+pub(crate) use step::{PairingEffect, PairingMailbox, PairingStep, PairingView};
+pub use step::{PairingFailure, PairingPhase};
 
 use self::a::ShowingA;
 use self::b::JoiningB;
@@ -42,9 +44,6 @@ use super::step::{
 };
 use super::timing;
 use crate::core::backoff::Backoff;
-
-pub(crate) use step::{PairingEffect, PairingMailbox, PairingStep, PairingView};
-pub use step::{PairingFailure, PairingPhase};
 
 /// The machine of one pairing.
 pub(crate) struct LinkPairing {

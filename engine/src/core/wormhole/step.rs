@@ -5,9 +5,9 @@
 
 use std::fmt;
 
-use sealpost_protocol::wormhole::frame::{ClientFrame, WormholeMailbox};
+use sealpost_protocol::wormhole::frame::{ClientFrame, Mood, WormholeMailbox};
 use sealpost_protocol::wormhole::{
-    Application, Nameplate, PakeSecret, Phase, Side, WormholeCode, WormholeKey, frame::Mood,
+    Application, Nameplate, PakeSecret, Phase, Side, WormholeCode, WormholeKey,
 };
 use zeroize::Zeroizing;
 

@@ -16,12 +16,10 @@ use crate::core::group::issue::DeliveryIssue;
 use crate::core::group::sessions::run_marker::RunMarker;
 use crate::core::group::step::{Change, Step};
 use crate::core::profile_id::ProfileId;
-use crate::db::OpenError;
-use crate::db::{self, OpenFault};
+use crate::db::{self, OpenError, OpenFault};
 use crate::group::store::{Applied, FLOOR, OnUpgrade, Store, salvage};
 use crate::keys::{GroupKeys, Identity, IdentityId, KeyItemName, KeyStore, KeyStoreError};
-use crate::os::durable_file;
-use crate::os::system_rng;
+use crate::os::{durable_file, system_rng};
 use crate::profile::database_path;
 
 pub(super) struct Group {

@@ -12,8 +12,7 @@ use super::{
     roster, search, wipe,
 };
 use crate::core::error::StorageFault;
-use crate::core::group::conversation::ConversationEvent;
-use crate::core::group::conversation::edit;
+use crate::core::group::conversation::{ConversationEvent, edit};
 use crate::core::group::message::{DeliveryState, NewMessage};
 use crate::core::group::step::{
     Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, OutboxMessage,

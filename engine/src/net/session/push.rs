@@ -7,7 +7,8 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 
-use sealpost_protocol::frame::Frame;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::wrapper::with_recipient;
 use tokio::io::AsyncWriteExt;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
@@ -26,8 +27,6 @@ use crate::core::timing::PUSHES_IN_FLIGHT_MAX;
 use crate::net::dial::{Dialler, moved};
 use crate::net::timing::Timing;
 use crate::os::mutex::lock;
-use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::frame::Refusal;
 
 /// Why the latest attempt to push failed to reach the relay. Clones share the value.
 #[derive(Clone, Default)]

@@ -34,14 +34,13 @@ mod world;
 use std::ops::Range;
 
 pub(crate) use account::{Account, History, Standing};
+use device::Device;
 pub(crate) use fault::Fault;
+use machine::{Machine, Product};
+use published::Published;
 pub(crate) use scenario::{SCENARIOS, Scenario};
 pub(crate) use traffic::{Admission, Traffic};
 pub(crate) use verdict::Failure;
-
-use device::Device;
-use machine::{Machine, Product};
-use published::Published;
 
 /// The rule that the devices follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

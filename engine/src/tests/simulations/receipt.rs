@@ -13,8 +13,6 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use crate::core::group::conversation::Receipts;
-use crate::core::group::message::{AppMessageId, MessageHandle};
 use sealpost_protocol::conversation::MessageRef;
 
 use self::scenario::World;
@@ -23,6 +21,8 @@ use super::world::Verdict;
 use super::world::clock::{DAY_MS, MINUTE_MS};
 use super::world::disk::Disk;
 use super::world::network::Reach;
+use crate::core::group::conversation::Receipts;
+use crate::core::group::message::{AppMessageId, MessageHandle};
 
 const TEXT_BYTES: usize = 5;
 

@@ -2,6 +2,10 @@
 
 use std::sync::Arc;
 
+use sealpost_protocol::wormhole::{Application, WormholeKey};
+use sealpost_testkit::wait::until_async;
+use zeroize::Zeroizing;
+
 use super::*;
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
@@ -13,9 +17,6 @@ use crate::os::clock::{SteppedClock, SystemClock};
 use crate::wormhole::info::WormholeState;
 use crate::wormhole::store::{Amount, Batch, Of};
 use crate::wormhole::wormholes::WormholesOptions;
-use sealpost_protocol::wormhole::{Application, WormholeKey};
-use sealpost_testkit::wait::until_async;
-use zeroize::Zeroizing;
 
 /// Nobody listens there.
 const NOWHERE: &str = "http://127.0.0.1:9";

@@ -2,12 +2,11 @@
 
 use std::fs;
 
-use sealpost_engine::OpenError;
-use sealpost_engine::StorageFault;
 use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore as _, KeyStoreError};
 use sealpost_engine::link::{
     Answer, HttpTransport, LinkAddress, LinkRequest, LinkTransport as _, Links, PageEnvelope,
 };
+use sealpost_engine::{OpenError, StorageFault};
 use sealpost_protocol::limit::{LINK_ENVELOPE_BYTES_MIN, LINK_PAGE_ENVELOPES_MAX};
 use sealpost_protocol::link::key::{Direction, LinkToken};
 use sealpost_testkit::TestRelay;

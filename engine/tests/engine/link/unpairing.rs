@@ -2,7 +2,8 @@
 //! offline.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
+use std::sync::atomic::AtomicU32;
+use std::sync::atomic::Ordering::SeqCst;
 
 use sealpost_engine::clock::Clock;
 use sealpost_engine::link::{

@@ -23,8 +23,7 @@ use sealpost_engine::keys::KeyStoreError;
 use sealpost_engine::{EngineError, OpenError};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_testkit::TestRelay;
-use sealpost_testkit::devices::text_body;
-use sealpost_testkit::devices::{self, Device, Home, pair, paired_group};
+use sealpost_testkit::devices::{self, Device, Home, pair, paired_group, text_body};
 use sealpost_testkit::wait::{until, within};
 
 fn numbered(prefix: &str, count: usize) -> Vec<String> {

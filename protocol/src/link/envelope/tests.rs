@@ -2,8 +2,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::link::vectors;
-use crate::vectors::Given;
-use crate::vectors::system_rng;
+use crate::vectors::{Given, system_rng};
 
 const AT: u64 = 7;
 

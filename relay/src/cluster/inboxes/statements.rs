@@ -18,8 +18,7 @@ use crate::cluster::notifier::{Notifier, Topic};
 use crate::cluster::totals::{self, Kind, Tally, Totals};
 use crate::limits::{BLOB_OVERHEAD_BYTES, TokenBucket};
 use crate::store::database_error::DatabaseError;
-use crate::store::sql;
-use crate::store::{Registry, Seconds};
+use crate::store::{Registry, Seconds, sql};
 
 const LOCK: &str = "INSERT INTO recipients (key) SELECT unnest($1::bytea[])
     ON CONFLICT (key) DO UPDATE SET blobs = recipients.blobs

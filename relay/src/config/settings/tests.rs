@@ -3,10 +3,8 @@
 use std::time::Duration;
 
 use super::*;
-use crate::config::WormholeConfig;
-use crate::config::{Claims, Hosts, TlsFiles, WebConfig, everywhere};
-use crate::limits::{Rate, WebLimits};
-use crate::limits::{WormholeLimits, WormholeRates, WormholeTimes};
+use crate::config::{Claims, Hosts, TlsFiles, WebConfig, WormholeConfig, everywhere};
+use crate::limits::{Rate, WebLimits, WormholeLimits, WormholeRates, WormholeTimes};
 use crate::wormhole::{Rules, Welcome};
 
 fn from_file(text: &str) -> Result<Settings, ConfigError> {

@@ -1,12 +1,14 @@
 //! The settings of the web endpoint.
 
+use sealpost_protocol::limit;
+
 use super::value::{address, deadline, number, path, switch, unless};
 use super::{Reason, Setting, settings};
-use crate::config::Authority;
 use crate::config::web::{CREATIONS_PERIOD, MINUTE, RATE};
-use crate::config::{CONNECTIONS, Claims, Hosts, TlsFiles, WebConfig, WormholeConfig, everywhere};
+use crate::config::{
+    Authority, CONNECTIONS, Claims, Hosts, TlsFiles, WebConfig, WormholeConfig, everywhere,
+};
 use crate::limits::Rate;
-use sealpost_protocol::limit;
 
 /// When the page is served.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]

@@ -16,8 +16,7 @@ use sealpost_protocol::limit::FRONT_END_PATH;
 use super::host;
 use crate::config::Authority;
 use crate::endpoints::link;
-use crate::os::lock;
-use crate::os::system_rng;
+use crate::os::{lock, system_rng};
 
 /// A port's front end, which can change while the port is open.
 pub(crate) struct FrontEnd {

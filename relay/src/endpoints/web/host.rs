@@ -6,8 +6,7 @@ use std::net::IpAddr;
 use axum::http::header::{HOST, HeaderName, ORIGIN};
 use axum::http::{HeaderMap, HeaderValue};
 
-use crate::config::Authority;
-use crate::config::{Hosts, WebConfig};
+use crate::config::{Authority, Hosts, WebConfig};
 use crate::endpoints::link::Problem;
 
 /// What a proxy says that its client speaks with it.

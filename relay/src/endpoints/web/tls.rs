@@ -13,8 +13,7 @@ use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use crate::config::TlsFiles;
-use crate::os::lock;
-use crate::os::text_file;
+use crate::os::{lock, text_file};
 use crate::start_error::CertificateError;
 
 /// How often the files are looked at.

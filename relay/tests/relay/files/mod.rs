@@ -11,9 +11,8 @@ use sealpost_protocol::extension::{Rejection, Request, Response};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{CHUNK_BYTES, TAG_BYTES};
 use sealpost_protocol::transfer::{Layout, PayloadKey, ReleaseToken, UploadSecret};
-use sealpost_testkit::TestRelay;
-use sealpost_testkit::system_rng;
 use sealpost_testkit::wait::within;
+use sealpost_testkit::{TestRelay, system_rng};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
 use crate::peer::Reachable;

@@ -15,8 +15,7 @@ use sealpost_protocol::channel::{
     RECEIVE_HELLO_BYTES, RecordBuffer, Sealer,
 };
 use sealpost_protocol::frame::Frame;
-use sealpost_protocol::version::PREFIX;
-use sealpost_protocol::version::Prefix;
+use sealpost_protocol::version::{PREFIX, Prefix};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};

@@ -5,10 +5,10 @@ use std::sync::{Arc, Mutex};
 use std::task::{Context, Wake, Waker};
 
 use sealpost_protocol::channel::ExpectReceiveHello;
-use sealpost_protocol::version::PREFIX_BYTES;
-use sealpost_protocol::version::Prefix;
+use sealpost_protocol::version::{PREFIX_BYTES, Prefix};
 use tokio::io::{DuplexStream, duplex, split};
-use tokio::sync::mpsc::{UnboundedSender, error::TryRecvError};
+use tokio::sync::mpsc::UnboundedSender;
+use tokio::sync::mpsc::error::TryRecvError;
 use tokio::sync::{Notify, oneshot, watch};
 
 use super::*;

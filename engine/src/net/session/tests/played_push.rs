@@ -4,8 +4,7 @@
 use std::sync::Mutex;
 
 use sealpost_protocol::key::NoisePublic;
-use sealpost_protocol::version::PREFIX_BYTES;
-use sealpost_protocol::version::Prefix;
+use sealpost_protocol::version::{PREFIX_BYTES, Prefix};
 use tokio::io::{DuplexStream, duplex, split};
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::sync::watch;

@@ -1,7 +1,6 @@
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoisePublic;
-use sealpost_protocol::version::Prefix;
-use sealpost_protocol::version::Unsupported;
+use sealpost_protocol::version::{Prefix, Unsupported};
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::sync::watch;
 

@@ -1,6 +1,5 @@
 //! Generates a history's random and scripted events, and runs them until all devices are idle.
 
-use crate::core::group::issue::HandlerError;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_relay::store::BlobId;
 use sha2::{Digest as _, Sha256};
@@ -10,6 +9,7 @@ use super::model::Sent;
 use super::mutation::Mutation;
 use super::plan::Kind;
 use super::scenario::{RELAY, World};
+use crate::core::group::issue::HandlerError;
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::clock::HOUR_MS;
 use crate::tests::simulations::world::network::Reach;

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Mutex, PoisonError};
 
-use crate::core::group::step::{Effect, Push, SessionId};
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng as _;
 
 use super::plan::{Kind, Plan};
+use crate::core::group::step::{Effect, Push, SessionId};
 use crate::tests::simulations::world::clock::START_MS;
 use crate::tests::simulations::world::disk::Disk;
 use crate::tests::simulations::world::network::{Path, Report, Route};

@@ -3,9 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::core::group::issue::{DeliveryIssue, Unreadable};
-use crate::core::group::prekeys::Exchange;
-use crate::core::group::step::{Change, Effect, SessionId, Step};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::{HELD_BLOBS_MAX, OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX};
 use sealpost_protocol::message_id::MessageId;
@@ -14,6 +11,9 @@ use super::blob::tag_of;
 use super::model::Known;
 use super::mutation::Mutation;
 use super::scenario::{Delivery, RELAY, World};
+use crate::core::group::issue::{DeliveryIssue, Unreadable};
+use crate::core::group::prekeys::Exchange;
+use crate::core::group::step::{Change, Effect, SessionId, Step};
 use crate::tests::simulations::world::{Scenario as _, Verdict};
 
 /// The relay counts lives in whole seconds, and ends none too early.

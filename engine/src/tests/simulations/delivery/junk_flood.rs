@@ -3,7 +3,6 @@
 //! The flood wins every race: before a member's push is answered, it has taken all the room that
 //! the relay has, both anonymously and with its own delivery token.
 
-use crate::core::group::relays::relay_list::AddedServers;
 use std::collections::BTreeSet;
 
 use sealpost_protocol::access::DeliveryToken;
@@ -15,6 +14,7 @@ use super::blob::{set_version, tag_of};
 use super::model::{Known, Sent};
 use super::plan::Faults;
 use super::scenario::{RELAY, World};
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::disk::Disk;
 use crate::tests::simulations::world::key_log::open;

@@ -7,12 +7,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::core::group::issue::{DeliveryIssue, SendFailure, Unreadable};
-use crate::core::group::message::DeliveryState;
 use sealpost_protocol::limit::{OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::wrapper::PrekeyId;
 
+use crate::core::group::issue::{DeliveryIssue, SendFailure, Unreadable};
+use crate::core::group::message::DeliveryState;
 use crate::tests::simulations::world::Verdict;
 
 /// One message of the app, as it was sent.

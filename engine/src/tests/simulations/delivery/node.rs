@@ -3,13 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use crate::core::group::message::Message;
-use crate::core::group::relays::relay_access::AccessPlan;
-use crate::core::group::step::{HandlerRun, Push, SessionId};
 use sealpost_protocol::message_id::MessageId;
 
 use super::model::{Known, Shown};
 use super::scenario::RELAY;
+use crate::core::group::message::Message;
+use crate::core::group::relays::relay_access::AccessPlan;
+use crate::core::group::step::{HandlerRun, Push, SessionId};
 use crate::tests::simulations::world::disk::Disk;
 use crate::tests::simulations::world::network::Reach;
 use crate::tests::simulations::world::node::Node;

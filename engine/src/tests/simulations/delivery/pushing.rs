@@ -1,6 +1,5 @@
 //! The way of a push or a batch from its device to the relay, and of the answer back.
 
-use crate::core::group::step::Push;
 use sealpost_protocol::access::DeliveryToken;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
@@ -11,6 +10,7 @@ use super::blob::{set_version, tag_of};
 use super::model::Known;
 use super::mutation::Mutation;
 use super::scenario::{RELAY, World};
+use crate::core::group::step::Push;
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::network::{Report, reports};
 

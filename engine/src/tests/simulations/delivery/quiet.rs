@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::core::group::issue::{DeliveryIssue, SendFailure};
-use crate::core::group::message::DeliveryState;
 use sealpost_relay::store::BlobId;
 
 use super::model::Sent;
 use super::plan::Faults;
 use super::scenario::{RELAY, World};
+use crate::core::group::issue::{DeliveryIssue, SendFailure};
+use crate::core::group::message::DeliveryState;
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::clock::DAY_MS;
 use crate::tests::simulations::world::network::Reach;

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::core::group::message::DeliveryState;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::message_id::MessageId;
 
@@ -10,6 +9,7 @@ use super::events::name;
 use super::model::Sent;
 use super::mutation::Mutation;
 use super::scenario::{World, app_message};
+use crate::core::group::message::DeliveryState;
 use crate::tests::simulations::world::Verdict;
 
 impl World {

@@ -3,9 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::core::group::issue::{DeliveryIssue, Unreadable};
-use crate::core::group::message::Message;
-use crate::core::group::step::{Change, Effect, HandlerRun, Push, SessionId, Step};
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_protocol::key::NoisePublic;
@@ -20,6 +17,9 @@ use super::model::{Known, Model, Sent};
 use super::mutation::Mutation;
 use super::node::{NodeState, Run};
 use super::plan::{Faults, Kind, Plan};
+use crate::core::group::issue::{DeliveryIssue, Unreadable};
+use crate::core::group::message::Message;
+use crate::core::group::step::{Change, Effect, HandlerRun, Push, SessionId, Step};
 use crate::tests::simulations::world::clock::DAY_MS;
 use crate::tests::simulations::world::disk::Disk;
 use crate::tests::simulations::world::network::{Path, Reach, Route};

@@ -1,8 +1,6 @@
 //! Regression histories, written out step by step. A seed can't preserve one, because any change to
 //! the generator gives that seed a different history.
 
-use crate::core::group::issue::DeliveryIssue;
-use crate::core::status::Status;
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng as _;
 
@@ -10,6 +8,8 @@ use super::junk_flood::JunkFlood;
 use super::mutation::Mutation;
 use super::plan::{Faults, Kind, Plan, SMALL_STORE_BYTES};
 use super::scenario::{RELAY, World};
+use crate::core::group::issue::DeliveryIssue;
+use crate::core::status::Status;
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::clock::DAY_MS;
 use crate::tests::simulations::world::relay::RelayPlan;

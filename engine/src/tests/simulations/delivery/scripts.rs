@@ -1,7 +1,6 @@
 //! The events that are specific to each kind of history: upgrades, restored and copied stores,
 //! floods, exact age and expiry boundaries, and the end of the group.
 
-use crate::core::status::Status;
 use sealpost_protocol::limit::{OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX, REPLAY_WINDOW_MS};
 
 use super::blob::set_version;
@@ -10,6 +9,7 @@ use super::mutation::Mutation;
 use super::node::Backup;
 use super::plan::Faults;
 use super::scenario::World;
+use crate::core::status::Status;
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::clock::{DAY_MS, HOUR_MS};
 use crate::tests::simulations::world::network::Reach;

@@ -3,12 +3,12 @@
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use sealpost_testkit::tier::{by_tier, number_from};
+
 use crate::tests::simulations::History;
 use crate::tests::simulations::delivery::{
     Mutation, SEEDS_THAT_FAILED, run, run_logged, run_mutated,
 };
-use sealpost_testkit::tier::{by_tier, number_from};
-
 use crate::tests::simulations::histories::Histories;
 
 const HISTORIES: Histories = Histories {

@@ -1,11 +1,11 @@
 //! What the engine's registrar does around the machine: it registers delivery tokens, and repeats
 //! a refused push with one.
 
-use crate::core::group::step::Push;
 use sealpost_protocol::access::DeliveryToken;
 
 use super::mutation::Mutation;
 use super::scenario::{RELAY, World};
+use crate::core::group::step::Push;
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::network::Report;
 use crate::tests::simulations::world::relay::RELAY_KEY;

@@ -2,10 +2,6 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use crate::core::link::{
-    Answer, Link, LinkEffect, LinkEvent, LinkRequest, LinkStep, RequestId, RowKind, WatchClose,
-    WatchEvent,
-};
 use sealpost_protocol::link::key::{Direction, LinkKeys};
 use sealpost_protocol::link::payload::PayloadId;
 
@@ -13,6 +9,10 @@ use super::line::SeededRng;
 use super::mutation::Mutation;
 use super::program::Program;
 use super::store::ModelStore;
+use crate::core::link::{
+    Answer, Link, LinkEffect, LinkEvent, LinkRequest, LinkStep, RequestId, RowKind, WatchClose,
+    WatchEvent,
+};
 
 /// A crash at one of the points of a step, in per mille.
 const CRASH_PER_MILLE: u64 = 50;

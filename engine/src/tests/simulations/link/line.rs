@@ -1,14 +1,15 @@
 //! The RNG of a history, and a lossy connection to the relay.
 
-use crate::core::link::{
-    Answer, Done, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders,
-};
 use bytes::Bytes;
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_protocol::limit::LINK_PAGE_ENVELOPES_MAX;
 use sealpost_protocol::link::key::LinkKeys;
 use sealpost_relay::mailbox::{DirectionHead, MailboxAccess, Making, MemoryMailboxes, Refusal};
+
+use crate::core::link::{
+    Answer, Done, LinkRequest, PageEnvelope, Refused, RefusedError, RelayHeaders,
+};
 
 /// Everything that happens by chance in a history.
 pub(crate) struct SeededRng(pub(crate) ChaCha8Rng);

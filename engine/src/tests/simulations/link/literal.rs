@@ -8,7 +8,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::core::link::{Answer, Done, LinkRequest};
 use sealpost_protocol::link::envelope;
 use sealpost_protocol::link::key::{LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
@@ -16,6 +15,7 @@ use sealpost_protocol::link::payload::PayloadId;
 use super::Row;
 use super::account::History;
 use super::line::{ModelRelay, SeededRng};
+use crate::core::link::{Answer, Done, LinkRequest};
 
 /// Operations of a history while things go wrong.
 const OPERATIONS: u32 = 300;

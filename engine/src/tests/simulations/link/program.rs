@@ -1,11 +1,11 @@
 //! The programs that a simulated device can run. The engine's machine plays all of them.
 
-use crate::core::link::PageEnvelope;
 use sealpost_protocol::link::envelope;
 use sealpost_protocol::link::key::{Direction, LinkKeys, Role};
 use sealpost_protocol::link::payload::Payload;
 
 use super::line::SeededRng;
+use crate::core::link::PageEnvelope;
 
 /// How a device treats epochs.
 #[derive(Clone, Copy, PartialEq, Eq)]

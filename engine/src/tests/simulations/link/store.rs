@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::core::link::{Link, LinkChange, LinkRow, LinkSnapshot, LinkTables, OutboxRow, RowKind};
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
 
 use super::mutation::Mutation;
 use super::recording::renumbered;
+use crate::core::link::{Link, LinkChange, LinkRow, LinkSnapshot, LinkTables, OutboxRow, RowKind};
 
 /// The tables of one link, and what the app made of them.
 #[derive(Clone)]

@@ -3,10 +3,10 @@
 //! `SEALPOST_LINK_HISTORIES=n` sets how many, `SEALPOST_LINK_FIRST=n` from which seed on.
 //! `make sim-link` runs for long.
 
-use crate::tests::simulations::link::{Account, Mutation, Row, Rules, Secrecy, run_many};
 use sealpost_testkit::tier::number_from;
 
 use crate::tests::simulations::histories::Histories;
+use crate::tests::simulations::link::{Account, Mutation, Row, Rules, Secrecy, run_many};
 
 const HISTORIES: Histories = Histories {
     gate: 10,

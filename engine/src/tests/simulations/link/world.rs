@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::core::link::timing::{ACK_ROOM_MS, BACKOFF_MAX_MS};
-use crate::core::link::{Answer, LinkRequest, RowKind, WatchClose, WatchEvent};
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
 
@@ -15,6 +13,8 @@ use super::mutation::Mutation;
 use super::program::{Program, hide_epochs};
 use super::recording::Recording;
 use super::store::ModelStore;
+use crate::core::link::timing::{ACK_ROOM_MS, BACKOFF_MAX_MS};
+use crate::core::link::{Answer, LinkRequest, RowKind, WatchClose, WatchEvent};
 
 /// Steps of a history while things go wrong.
 const STEPS: u32 = 1_400;

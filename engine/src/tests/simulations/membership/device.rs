@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
-use crate::core::group::membership::is_anchor;
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng as _;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, SigningPublic, SigningSecret};
@@ -11,6 +10,7 @@ use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
 use sealpost_protocol::name::DeviceName;
 
 use super::machine::Machine;
+use crate::core::group::membership::is_anchor;
 
 /// Identities made once and shared by all histories: making keys costs more than to use them.
 pub(crate) const IDENTITIES: usize = 256;

@@ -6,12 +6,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::core::group::membership::{
-    Leave, Membership, MembershipEffect, MembershipSnapshot, has_room_before_anchor,
-};
 use rand_chacha::ChaCha8Rng;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic, SigningSecret};
 use sealpost_protocol::manifest::{Member, SignedManifest};
+
+use crate::core::group::membership::{
+    Leave, Membership, MembershipEffect, MembershipSnapshot, has_room_before_anchor,
+};
 
 /// The members as a device sees them.
 pub(crate) type View = BTreeMap<SigningPublic, Member>;

@@ -5,12 +5,12 @@
 
 use std::ops::Range;
 
-use crate::tests::simulations::membership::{
-    Account, Admission, Failure, Fault, Rule, Scenario, Standing, Traffic, run, run_many, run_told,
-};
 use sealpost_testkit::tier::by_tier;
 
 use crate::tests::simulations::histories::Histories;
+use crate::tests::simulations::membership::{
+    Account, Admission, Failure, Fault, Rule, Scenario, Standing, Traffic, run, run_many, run_told,
+};
 
 /// Histories of a common scenario.
 const HISTORIES: Histories = Histories { gate: 8, full: 40 };

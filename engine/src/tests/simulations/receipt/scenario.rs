@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::core::group::message::AppMessageId;
-use crate::core::group::step::{Change, Push, Step};
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng as _;
 use sealpost_protocol::body::{Body, BodyKind};
@@ -12,6 +10,8 @@ use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::wrapper::Wrapper;
 
+use crate::core::group::message::AppMessageId;
+use crate::core::group::step::{Change, Push, Step};
 use crate::tests::simulations::world::key_log::open;
 use crate::tests::simulations::world::network::{Path, Reach};
 use crate::tests::simulations::world::relay::RelayPlan;

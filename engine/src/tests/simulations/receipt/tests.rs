@@ -2,9 +2,10 @@
 
 use std::ops::Range;
 
+use sealpost_testkit::tier::by_tier;
+
 use crate::tests::simulations::History;
 use crate::tests::simulations::receipt::{Burst, burst, run, run_logged};
-use sealpost_testkit::tier::by_tier;
 
 /// Runs the histories, and asserts that they lose blobs without a violation.
 fn assert_unbroken(seeds: Range<u64>) -> Vec<History> {

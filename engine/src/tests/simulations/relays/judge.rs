@@ -20,9 +20,6 @@ mod secrecy;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::core::group::message::NewMessage;
-use crate::core::group::relays::relay_list::{GroupRelay, ListedState, RelayRole};
-use crate::core::group::step::{Change, Push};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::envelope::MessageTag;
@@ -32,6 +29,9 @@ use sealpost_protocol::wrapper::WHOLE_OVERHEAD_BYTES_MAX;
 
 pub(super) use self::secrecy::Theft;
 use super::scenario::World;
+use crate::core::group::message::NewMessage;
+use crate::core::group::relays::relay_list::{GroupRelay, ListedState, RelayRole};
+use crate::core::group::step::{Change, Push};
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::network::Path;
 

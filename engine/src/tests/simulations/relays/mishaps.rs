@@ -1,12 +1,12 @@
 //! The faults that put prekeys out of step: restored stores, wrong clocks, lost announcements,
 //! stale copies and junk.
 
-use crate::core::group::step::Push;
-use crate::core::group::tests::rows::Rows;
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::wrapper::{PrekeySecret, wrap};
 
 use super::scenario::World;
+use crate::core::group::step::Push;
+use crate::core::group::tests::rows::Rows;
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::clock::DAY_MS;
 

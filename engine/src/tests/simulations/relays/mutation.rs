@@ -2,12 +2,12 @@
 
 use std::ops::RangeInclusive;
 
-use crate::core::group::prekeys::Exchange;
-use crate::core::group::step::{Change, Push};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope, Sealing, seal};
 
 use super::scenario::World;
+use crate::core::group::prekeys::Exchange;
+use crate::core::group::step::{Change, Push};
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::key_log::open;
 use crate::tests::simulations::world::network::Path;

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::core::group::step::{Change, Push, Step};
-use crate::core::group::tests::rows::Rows;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
@@ -13,6 +11,8 @@ use super::Mutation;
 use super::judge::Account;
 use super::wiretap::Wiretap;
 use super::year::Ledger;
+use crate::core::group::step::{Change, Push, Step};
+use crate::core::group::tests::rows::Rows;
 use crate::tests::simulations::world::network::Path;
 use crate::tests::simulations::world::relay::Relay;
 use crate::tests::simulations::world::{self, Fate, Scenario, Verdict};

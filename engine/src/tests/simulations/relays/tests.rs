@@ -1,7 +1,8 @@
 //! Groups with several relays under faults. `make sim ONLY=relays` runs further seeds.
 
-use crate::tests::simulations::relays::{Mutation, run, run_logged, run_mutated, year};
 use sealpost_testkit::tier::by_tier;
+
+use crate::tests::simulations::relays::{Mutation, run, run_logged, run_mutated, year};
 
 #[test]
 fn texts_arrive_once_and_in_order_whichever_relays_fail() {

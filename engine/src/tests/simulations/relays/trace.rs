@@ -4,7 +4,6 @@
 //! queued about 500 ms after the start. A `*` marks an action of a user, or a fault. `k3` is
 //! a prekey.
 
-use crate::core::group::step::Change;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::copy_control::CopyControl;
@@ -14,6 +13,7 @@ use sealpost_protocol::repair::RepairFields;
 
 use super::judge::number_of;
 use super::scenario::World;
+use crate::core::group::step::Change;
 use crate::tests::simulations::world::clock::START_MS;
 use crate::tests::simulations::world::key_log::KeyLog;
 

@@ -3,14 +3,14 @@
 //! Admissions and removals that contradict each other are left to the membership simulation. Here a
 //! removed device admits and removes nobody, and a remover knows every member.
 
-use crate::core::group::conversation::Receipts;
-use crate::core::group::relays::relay_list::{AddedServers, Hosting, RelayRole};
-use crate::core::status::{Connection, Phase};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX, TEXT_BYTES_MAX};
 
 use super::scenario::World;
+use crate::core::group::conversation::Receipts;
+use crate::core::group::relays::relay_list::{AddedServers, Hosting, RelayRole};
+use crate::core::status::{Connection, Phase};
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::relay::{Relay, RelayPlan};
 use crate::tests::simulations::world::users::SETUP_MS;

@@ -2,14 +2,14 @@
 //!
 //! Each call does one small thing, so that a fault can strike between any two.
 
-use crate::core::transfer::{
-    Download, Failure, Fault, Holdings, Next, Plan, Retries, State, Task, Upload, Wait,
-};
 use sealpost_protocol::limit::CHUNK_BYTES;
 
 use super::disk::{Chunk, ChunkFile};
 use super::relay::{Connection, Request, Response};
 use super::{Violation, require};
+use crate::core::transfer::{
+    Download, Failure, Fault, Holdings, Next, Plan, Retries, State, Task, Upload, Wait,
+};
 
 /// What one interruption may cost.
 const REPEATED_CHUNKS_MAX: u32 = ((16 << 20) / CHUNK_BYTES) as u32;

@@ -1,7 +1,8 @@
 //! File transfers under simulated faults. `make sim` runs further seeds.
 
-use crate::tests::simulations::transfer::{run, run_logged};
 use sealpost_testkit::tier::by_tier;
+
+use crate::tests::simulations::transfer::{run, run_logged};
 
 #[test]
 fn files_arrive_intact_and_no_fault_costs_more_than_16_mib() {

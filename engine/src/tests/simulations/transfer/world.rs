@@ -1,6 +1,5 @@
 //! The schedule of one history, its faults and its verdict.
 
-use crate::core::transfer::{Failure, Holdings, Plan, State, UploadState};
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng as _, SeedableRng as _};
 use sealpost_protocol::extension::Rejection;
@@ -8,6 +7,7 @@ use sealpost_protocol::extension::Rejection;
 use super::device::Device;
 use super::relay::{Relay, Response};
 use super::{History, Violation, require};
+use crate::core::transfer::{Failure, Holdings, Plan, State, UploadState};
 
 const SENDER: usize = 0;
 

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::core::group::event::JoinRequestId;
-use crate::core::group::step::{Push, PushId, SessionId};
-
 use super::network::{Path, Report};
 use super::{Scenario, Verdict, World};
+use crate::core::group::event::JoinRequestId;
+use crate::core::group::step::{Push, PushId, SessionId};
 
 /// When histories begin: late enough that nothing is before 1970 two months earlier.
 pub(crate) const START_MS: u64 = 1_790_812_800_000;

@@ -3,6 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Deref, DerefMut};
 
+use rand_chacha::ChaCha8Rng;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, SigningPublic};
+use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::name::DeviceName;
+
 use crate::core::group::conversation::Resendable;
 use crate::core::group::device::{Device, Settings};
 use crate::core::group::message::{AppMessageId, DeliveryState, MessageHandle, NewMessage};
@@ -11,11 +17,6 @@ use crate::core::group::step::{
     Change, Lookup, LookupError, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, StoredContent,
 };
 use crate::core::group::tests::rows::Rows;
-use rand_chacha::ChaCha8Rng;
-use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, SigningPublic};
-use sealpost_protocol::message_id::MessageId;
-use sealpost_protocol::name::DeviceName;
 
 /// The rows of one device.
 #[derive(Clone)]

@@ -1,9 +1,10 @@
 //! Every prekey that a device has ever stored, with which a simulation reads the traffic.
 
-use crate::core::group::tests::rows::Rows;
 use sealpost_protocol::envelope::{OpenedEnvelope, Received};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret, SigningPublic};
 use sealpost_protocol::wrapper::{Encapsulation, PrekeyId, PrekeySecret, Wrapper};
+
+use crate::core::group::tests::rows::Rows;
 
 #[derive(Default)]
 pub(crate) struct KeyLog {

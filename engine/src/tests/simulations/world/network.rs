@@ -2,9 +2,6 @@
 
 use std::fmt;
 
-use crate::core::group::relays::relay_list::RelayRole;
-use crate::core::group::step::{Push, PushId, PushOutcome, SessionId};
-use crate::core::status::{ConnectFailure, Connection};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::limit::{PUSH_SESSION_MS, RECEIVE_IDLE_MS};
@@ -12,6 +9,9 @@ use sealpost_relay::store::BlobId;
 
 use super::clock::Event;
 use super::{Scenario, World};
+use crate::core::group::relays::relay_list::RelayRole;
+use crate::core::group::step::{Push, PushId, PushOutcome, SessionId};
+use crate::core::status::{ConnectFailure, Connection};
 
 /// How long dialling a silent relay takes, and the longest delay before a redial.
 const DIAL_MS: u64 = 10_000;

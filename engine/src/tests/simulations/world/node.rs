@@ -2,14 +2,14 @@
 
 use std::ops::{Deref, DerefMut};
 
-use crate::core::group::device::Device;
-use crate::core::status::Phase;
 use rand_chacha::ChaCha8Rng;
 use sealpost_protocol::key::{DeviceKeys, NoiseSecret};
 
 use super::disk::Disk;
 use super::network::Route;
 use super::{Scenario, World};
+use crate::core::group::device::Device;
+use crate::core::status::Phase;
 
 /// One device. It dereferences to the state that its scenario keeps for it.
 pub(crate) struct Node<T> {

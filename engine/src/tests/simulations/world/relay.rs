@@ -9,8 +9,6 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 
-use crate::core::group::relays::relay_list::Hosting;
-use crate::core::group::step::Push;
 use bytes::Bytes;
 use sealpost_protocol::access::{DeliveryToken, TokenHash};
 use sealpost_protocol::address::RelayAddress;
@@ -19,6 +17,9 @@ use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 use sealpost_relay::store::{BlobId, InboxStore, MemoryStore, PutRoom, StoreSettings, WriterPace};
 use sealpost_relay::{Admission, PushRate, SessionLimits, StoreLimits, Submission};
+
+use crate::core::group::relays::relay_list::Hosting;
+use crate::core::group::step::Push;
 
 /// The key of a group's only relay.
 pub(crate) const RELAY_KEY: NoisePublic = NoisePublic::from_bytes([9; 32]);

@@ -1,10 +1,10 @@
 //! The points at which a simulation adds its faults, mutations and judges to the world.
 
-use crate::core::group::step::{Change, Effect, Push, Step};
 use sealpost_protocol::extension::Rejection;
 
 use super::network::Path;
 use super::{Verdict, World};
+use crate::core::group::step::{Change, Effect, Push, Step};
 
 /// What happens to a device during one step.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,13 +1,12 @@
 //! What the group's actor does around the machine: it commits steps and runs their effects.
 
+use super::clock::Event;
+use super::network::Path;
+use super::{Fate, Scenario, Verdict, World};
 use crate::core::group::device::Device;
 use crate::core::group::event::Event as DeviceEvent;
 use crate::core::group::sessions::run_marker::RunMarker;
 use crate::core::group::step::{Change, Effect, Push, Step};
-
-use super::clock::Event;
-use super::network::Path;
-use super::{Fate, Scenario, Verdict, World};
 
 /// Several times the steps of the longest histories. More mean a busy loop or a storm of pushes.
 const STEPS_MAX: u64 = 1_000_000;

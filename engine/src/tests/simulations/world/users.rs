@@ -1,13 +1,13 @@
 //! What users do in every scenario: they set up devices, pair them and write.
 
-use crate::core::group::event::JoinRequestId;
-use crate::core::group::message::AppMessageId;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 
 use super::disk::Disk;
 use super::network::Route;
 use super::node::Node;
 use super::{Scenario, Verdict, World};
+use crate::core::group::event::JoinRequestId;
+use crate::core::group::message::AppMessageId;
 
 /// Enough time for a pairing or a change of the list of relays while there are no faults.
 pub(crate) const SETUP_MS: u64 = 10_000;

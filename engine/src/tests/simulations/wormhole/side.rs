@@ -2,12 +2,13 @@
 
 use std::collections::VecDeque;
 
+use rand_chacha::ChaCha8Rng;
+use sealpost_protocol::wormhole::{Application, WormholeKey};
+
 use crate::core::wormhole::{
     Start, Wormhole, WormholeChange, WormholeEffect, WormholeMessage, WormholeRow,
     WormholeSnapshot, WormholeStep,
 };
-use rand_chacha::ChaCha8Rng;
-use sealpost_protocol::wormhole::{Application, WormholeKey};
 
 /// What outlives a process.
 #[derive(Clone, Default)]

@@ -3,11 +3,11 @@
 //! `SEALPOST_WORMHOLE_HISTORIES=n` sets how many, `SEALPOST_WORMHOLE_FIRST=n` from which seed
 //! on. A history that goes wrong is told with its seed.
 
-use crate::tests::simulations::say;
-use crate::tests::simulations::wormhole::{Account, Row, run_many};
 use sealpost_testkit::tier::number_from;
 
 use crate::tests::simulations::histories::Histories;
+use crate::tests::simulations::say;
+use crate::tests::simulations::wormhole::{Account, Row, run_many};
 
 const HISTORIES: Histories = Histories { gate: 4, full: 40 };
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use rand_chacha::ChaCha8Rng;
 use sealpost_relay::wormhole::{ABILITIES, MemoryServer, MemoryShelf, Message, Shelf as _};
 use serde_json::Value;
 
@@ -10,7 +11,6 @@ use super::account::History;
 use super::side::{Crash, Side, Store};
 use crate::core::wormhole::WormholeEnd;
 use crate::tests::simulations::link::SeededRng;
-use rand_chacha::ChaCha8Rng;
 
 /// Steps of a history while things go wrong.
 const STEPS: u32 = 500;

@@ -1,7 +1,8 @@
 //! A deleted message leaves nothing in a partial save or a prepared history.
 
-use super::*;
 use sealpost_testkit::devices::text_body;
+
+use super::*;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_partial_save_is_discarded_when_its_message_was_deleted_between_two_runs() {

@@ -1,7 +1,8 @@
 //! A removal ends the transfers and histories from and to the removed member.
 
-use super::*;
 use sealpost_testkit::devices::text_body;
+
+use super::*;
 
 /// Two members, and a third to which the first has uploaded a history of one message.
 async fn with_uploaded_history() -> (TestRelay, [Member; 3]) {

@@ -10,8 +10,7 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
 use crate::core::group::event::Event;
-use crate::core::group::relays::relay_list::AddedServers;
-use crate::core::group::relays::relay_list::Hosting;
+use crate::core::group::relays::relay_list::{AddedServers, Hosting};
 use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::group::sessions::run_marker::RunMarker;
 use crate::core::group::step::{Effect, PushBatch, SessionId};

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::core::group::issue::{DeliveryIssue, SendFailure};
-use crate::core::group::message::DeliveryState;
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 
 use super::{Pair, Text, number_of};
+use crate::core::group::issue::{DeliveryIssue, SendFailure};
+use crate::core::group::message::DeliveryState;
 use crate::tests::simulations::relays::scenario::{Ending, World};
 
 impl World {

@@ -7,12 +7,11 @@
 //!
 //! What should be erased is derived from the traffic, not from the device's own state.
 
+use super::Pair;
 use crate::Protection;
 use crate::core::group::prekeys::Exchange;
 use crate::core::group::tests::rows::Rows;
 use crate::core::status::Phase;
-
-use super::Pair;
 use crate::tests::simulations::relays::scenario::World;
 use crate::tests::simulations::relays::wiretap::Recorded;
 use crate::tests::simulations::world::Verdict;

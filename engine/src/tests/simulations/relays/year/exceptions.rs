@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::iter::successors;
 
 use crate::core::group::contact::MemberIssue;
-
 use crate::tests::simulations::relays::judge::Pair;
 use crate::tests::simulations::relays::scenario::World;
 

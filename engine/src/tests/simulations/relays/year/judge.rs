@@ -13,7 +13,6 @@ use std::collections::BTreeMap;
 use crate::core::group::message::DeliveryState;
 use crate::core::group::relays::relay_list::ListedState;
 use crate::core::group::step::{Change, Push};
-
 use crate::tests::simulations::relays::judge::{Pair, number_of};
 use crate::tests::simulations::relays::scenario::{Node, World};
 use crate::tests::simulations::world::Verdict;

@@ -5,7 +5,6 @@
 
 use crate::core::group::conversation::Receipts;
 use crate::core::group::relays::relay_list::AddedServers;
-
 use crate::tests::simulations::relays::scenario::World;
 use crate::tests::simulations::world::Verdict;
 use crate::tests::simulations::world::clock::MINUTE_MS;
