@@ -119,6 +119,7 @@
   $effect(() => {
     void drawn;
     void offsets;
+    void newer;
     untrack(settle);
   });
 
@@ -140,10 +141,10 @@
     });
   }
 
-  /** A taller list or shorter rows can bring the end into view without any scrolling. */
+  /** A taller list, shorter rows or the last fetch can bring the end into view without any scrolling. */
   function noticeEnd(): void {
     if (!scroller || anchor === null || newer) return;
-    if (scroller.scrollHeight - scroller.clientHeight - scroller.scrollTop <= 1) handleScroll();
+    if (scroller.scrollHeight - scroller.clientHeight - scroller.scrollTop < NEAR_END_PX) handleScroll();
   }
 
   function size(): string {
