@@ -112,6 +112,21 @@ impl Home {
         Engine::open(self.options(relay)).await
     }
 
+    /// Tells the members that this closed device lacks `features`. It reads nothing meanwhile,
+    /// because a running engine corrects what the members believe about it.
+    pub async fn announce_without(&self, relay: RelayAddress, features: u64) {
+        let builder = Engine::builder(self.options(Some(relay)));
+        let engine = builder.send_without_handler().open().await.unwrap();
+        let me = engine.me();
+        let mut stated = MemberAnnouncement::new(me.keys.noise, me.name);
+        stated.capabilities.features &= !features;
+        let body = ControlMessage::Announcement(stated).encode(&mut system_rng());
+        engine.send(body).await.unwrap();
+        let is_sent = async || engine.outbox_copies().await == Ok(0);
+        until_async("the announcement is on the relay", is_sent).await;
+        engine.close().await;
+    }
+
     /// Starts the device: engine, message handler, listener of events.
     pub async fn start(&self, relay: Option<RelayAddress>) -> Device {
         Device::new(self.try_open(relay).await.unwrap())
@@ -127,15 +142,6 @@ pub struct Device {
 }
 
 impl Device {
-    /// Tells the members that this device lacks `features`. That holds until its next announcement.
-    pub async fn announce_without(&self, features: u64) {
-        let me = self.engine.me();
-        let mut stated = MemberAnnouncement::new(me.keys.noise, me.name);
-        stated.capabilities.features &= !features;
-        let body = ControlMessage::Announcement(stated).encode(&mut system_rng());
-        self.engine.send(body).await.unwrap();
-    }
-
     /// Registers a message handler and a listener of events with `engine`.
     pub fn new(engine: Engine) -> Self {
         let handled = Arc::new(Mutex::new(Vec::new()));

@@ -24,12 +24,11 @@ use crate::reading::marker_of;
 use crate::steps::Step;
 use crate::world::World;
 
-/// A member that has announced that it lacks addressing. It is always online.
+/// A member that has announced that it lacks addressing. It is off until its update.
 pub(crate) struct OlderMember {
-    device: devices::Device,
     pub(crate) secrets: DeviceSecrets,
     pub(crate) prekeys: RecordedPrekeys,
-    _home: Home,
+    home: Home,
 }
 
 impl World {
@@ -66,14 +65,15 @@ impl World {
     async fn admit_older_member(&mut self, actor: usize) {
         let mut home = Home::new("Older");
         home.clock = Arc::clone(&self.clock) as _;
-        let options = || home.options(Some(RelayAddress::parse(&self.relay.address()).unwrap()));
+        let relay = RelayAddress::parse(&self.relay.address()).unwrap();
+        let options = || home.options(Some(relay.clone()));
         let (id, item) = (options().profile_id, options().namespace);
         Engine::open(options()).await.unwrap().close().await;
         let item = home.keys.load(&KeyItemName::group(&id, &item));
         let keys = GroupKeys::decode(&item.unwrap().unwrap(), &id).unwrap();
         let prekeys = RecordedPrekeys::start(home.database(), *keys.database_key());
         let engine = Engine::open(options()).await.unwrap();
-        let device = devices::Device::new(engine.clone());
+        let _device = devices::Device::new(engine.clone());
 
         let admitter = &self.devices[actor];
         let api = admitter.api();
@@ -103,14 +103,12 @@ impl World {
         })
         .await;
         sealpost_testkit::settle::settle().await;
-        device
-            .announce_without(Capabilities::ADDRESSING | Capabilities::REPAIR)
-            .await;
+        engine.close().await;
+        home.announce_without(relay, Capabilities::ADDRESSING).await;
         self.older = Some(OlderMember {
-            device,
             secrets: keys.identities()[0].secrets.clone(),
             prekeys,
-            _home: home,
+            home,
         });
     }
 
@@ -186,12 +184,17 @@ async fn stand_by_as_older_member(world: &mut World) {
     world.admit_older_member(0).await;
     let sender = &world.devices[0];
     assert_eq!(sender.mode(), Some(Mode::Resident));
-    let older = world.older.as_ref().unwrap().device.engine.clone();
-    until_async("its announcement is sent", async || {
-        older.outbox_copies().await == Ok(0)
+    until_async("it is shown as needing an update", async || {
+        let (group, before, limit) = (None, None, 9);
+        let page = sender.api().delivery_issues(ReadIssues {
+            group,
+            before,
+            limit,
+        });
+        let issues = page.await.unwrap().issues;
+        issues.iter().any(|issue| issue.code == "memberOutdated")
     })
     .await;
-    sender.fetch().await;
     let message = SendMessage {
         group: sender.group.clone(),
         text: "refused".to_owned(),
@@ -202,20 +205,13 @@ async fn stand_by_as_older_member(world: &mut World) {
     let refused = sender.api().send_message_to(SendMessageTo { message, to });
     assert_eq!(refused.await.map(drop).unwrap_err().reason, "toOutdated");
 
-    let (group, before) = (None, None);
-    let issues = sender.api().delivery_issues(ReadIssues {
-        group,
-        before,
-        limit: 9,
-    });
-    assert_eq!(issues.await.unwrap().issues[0].code, "memberOutdated");
-
     world.take_for(0, Step::TextToSome, "Device 1").await;
     world.take_as(0, Step::DeleteFile).await;
     world.take_as(0, Step::Text).await;
-    let older = &world.older.as_ref().unwrap().device;
-    assert_eq!(older.history().await.0, [""; 0]);
-    older.announce_without(0).await;
+    let relay = RelayAddress::parse(&world.relay.address()).unwrap();
+    let home = &world.older.as_ref().unwrap().home;
+    home.announce_without(relay.clone(), 0).await;
+    let older = home.start(Some(relay)).await;
     older.until_received(1).await;
     let (message, version) = (5, 0);
     let for_everyone = Marker { message, version };

@@ -199,7 +199,10 @@ async fn file_waits_until_its_recipient_is_updated() {
     let home = TestRelay::builder().start().await;
     let (a, b) = group(home.address()).await;
     until_quiet(&[&a.device.engine, &b.device.engine]).await;
-    b.device.announce_without(Capabilities::ADDRESSING).await;
+    b.transfers.close().await;
+    b.device.engine.close().await;
+    let lacking = Capabilities::ADDRESSING;
+    b.home.announce_without(home.address(), lacking).await;
     until_async("the announcement arrives", async || {
         let mut announced = a.device.engine.capabilities().await.unwrap().into_values();
         announced.all(|of| !of.is_current())
@@ -208,9 +211,9 @@ async fn file_waits_until_its_recipient_is_updated() {
     let sent = a.upload(b"plan").await;
     let mut backlogs = a.device.engine.backlogs(None).await.unwrap();
     assert_eq!(backlogs.pop_first().unwrap().1.in_outbox, [sent]);
-    assert_eq!(b.device.engine.message_count().await, Ok(0));
 
-    b.device.announce_without(0).await;
+    b.home.announce_without(home.address(), 0).await;
+    let b = Member::start(b.home, &home).await;
     let position = b.arrival(1).await;
     b.save(position).await;
     b.assert_saved(position, b"plan").await;
