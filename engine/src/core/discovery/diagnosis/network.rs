@@ -103,7 +103,10 @@ pub(crate) enum Neighbour {
 
 impl Neighbour {
     /// Reads it off the state of a neighbour in the tables of Linux; `None` where there is none.
-    #[must_use]
+    #[cfg_attr(
+        not(any(target_os = "linux", test)),
+        expect(dead_code, reason = "only Linux shows its table")
+    )]
     pub(crate) const fn of_state(state: Option<u16>) -> Self {
         const INCOMPLETE: u16 = 0x01;
         const REACHABLE: u16 = 0x02;
