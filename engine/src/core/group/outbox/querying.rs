@@ -172,14 +172,35 @@ impl Lane {
 
 /// Returns the end of the backoff after unanswered queries or lost copies, if there were any.
 fn backoff_end_ms(queries: Queries) -> Option<u64> {
-    let repeats = queries
-        .unanswered
-        .saturating_add(queries.losses)
-        .checked_sub(1)?;
+    let repeats = queries.unanswered.max(queries.losses).checked_sub(1)?;
     let delay_ms = timing::doubled_ms(
         timing::RECEIPT_REQUEST_FIRST_MS,
         repeats.saturating_mul(2),
         timing::RECEIPT_REQUEST_MAX_MS,
     );
     Some(queries.last_ms.saturating_add(delay_ms))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unanswered_queries_after_losses_do_not_multiply_the_delay() {
+        let delay_ms = |unanswered, losses| {
+            backoff_end_ms(Queries {
+                unanswered,
+                losses,
+                ..Queries::default()
+            })
+        };
+        assert_eq!(delay_ms(0, 0), None);
+        for unanswered in 0..=timing::QUERY_LOSSES_MAX {
+            assert_eq!(
+                delay_ms(unanswered, timing::QUERY_LOSSES_MAX),
+                Some(320_000)
+            );
+        }
+        assert_eq!(delay_ms(5, timing::QUERY_LOSSES_MAX), Some(1_280_000));
+    }
 }
