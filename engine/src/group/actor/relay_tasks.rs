@@ -280,11 +280,15 @@ impl RelayTasks {
     }
 
     /// Counts a push's report. An answer shows that the relay is alive, and postpones the probe.
+    /// A failure that leaves nothing in flight is followed by a probe at once, even if the group has
+    /// no other relay: the search for a relay that has moved begins only when its session has ended.
     pub(super) fn handle_push_report(&mut self, is_answer: bool) {
         self.unanswered = self.unanswered.saturating_sub(1);
         self.pushing.take_if(|_| self.unanswered == 0);
         if is_answer {
             self.probe_at = self.is_pushing().then(|| Instant::now() + PROBE_AFTER);
+        } else if !self.is_pushing() {
+            self.command(ReceiveCommand::Probe);
         }
     }
 

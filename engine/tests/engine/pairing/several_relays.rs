@@ -61,7 +61,9 @@ async fn forward(port: u16, is_cut: watch::Receiver<bool>) -> u16 {
     let local = listener.local_addr().unwrap().port();
     tokio::spawn(async move {
         while let Ok((mut device, _)) = listener.accept().await {
-            let mut relay = TcpStream::connect(("127.0.0.1", port)).await.unwrap();
+            let Ok(mut relay) = TcpStream::connect(("127.0.0.1", port)).await else {
+                continue;
+            };
             let mut is_cut = is_cut.clone();
             tokio::spawn(async move {
                 tokio::select! {
@@ -131,4 +133,28 @@ async fn silent_relay_is_left_out_of_an_invitation_and_messages_take_the_other()
     assert_eq!(a.engine.invitation_relay(), Some(home.address()));
     b.until_received(texts.len()).await;
     assert_eq!(b.history().await.1, texts);
+}
+
+/// The idle timeout would end the session too, but only after [`until`] has given up.
+#[tokio::test(flavor = "multi_thread")]
+async fn failed_push_ends_the_silent_session_with_the_only_relay() {
+    let mut relay = TestRelay::start().await;
+    let (cut, is_cut) = watch::channel(false);
+    let receive = forward(relay.ports().receive, is_cut).await;
+    let key = *relay.address().public_key();
+    let forwarded = RelayAddress::new(key, "127.0.0.1", receive, relay.ports().push).unwrap();
+    let homes = ["Laptop", "Desktop"].map(Home::new);
+    let a = homes[0].start(Some(forwarded.clone())).await;
+    let b = homes[1].start(Some(forwarded)).await;
+    pair(&a, &b).await;
+    until_quiet(&[&a.engine, &b.engine]).await;
+
+    cut.send_replace(true);
+    relay.stop().await;
+    assert_eq!(a.engine.connection(), Connection::Connected);
+    a.engine.send(text_body("hello")).await.unwrap();
+    until("the session has ended", || {
+        a.engine.connection() != Connection::Connected
+    })
+    .await;
 }
