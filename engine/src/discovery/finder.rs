@@ -3,7 +3,6 @@
 //! This task does the I/O for [`crate::core::discovery::finding`], which makes the decisions. It feeds events
 //! to that state machine, probes candidate addresses, and has the group store the one that works.
 
-use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -40,8 +39,7 @@ redacted_debug!(FoundAgain);
 /// It holds a handle of the group, which so stays open as long as this lives.
 pub struct Finder {
     task: AbortHandle,
-    /// The wrapper keeps the type unwind-safe, as it was released.
-    search: AssertUnwindSafe<per_relay::Search>,
+    search: per_relay::Search,
 }
 
 impl Drop for Finder {
@@ -94,12 +92,12 @@ impl Finder {
         );
         Self {
             task: tokio::spawn(searches).abort_handle(),
-            search: AssertUnwindSafe(listed),
+            search: listed,
         }
     }
 
     pub(super) const fn search(&self) -> &per_relay::Search {
-        &self.search.0
+        &self.search
     }
 
     /// Gives the search a few seconds to connect the group to another member's relay, and returns

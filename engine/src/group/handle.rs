@@ -9,7 +9,6 @@
 //! - a handler or listener may call the engine without a deadlock.
 
 use std::collections::BTreeSet;
-use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
 use sealpost_protocol::control_message::RefusalReason;
@@ -98,8 +97,7 @@ redacted_debug!(LeavingWarning(..));
 #[derive(Clone)]
 pub struct Engine {
     actor: Arc<ActorHandle>,
-    /// Wrapped because callers rely on `Engine` being unwind safe. A clock is only read.
-    clock: Arc<AssertUnwindSafe<Arc<dyn Clock>>>,
+    clock: Arc<dyn Clock>,
 }
 
 impl Engine {

@@ -1,6 +1,5 @@
 //! The metrics of the store.
 
-use std::panic::RefUnwindSafe;
 use std::time::Duration;
 
 use prometheus::{Histogram, IntCounter};
@@ -25,10 +24,6 @@ pub(crate) struct StoreMetrics {
     pub(crate) read_failures: IntCounter,
     pub(crate) expired: IntCounter,
 }
-
-// Keeps the public `SqliteStore` unwind-safe. The library's registry isn't, but it never changes
-// after `default`, and the series are atomics.
-impl RefUnwindSafe for StoreMetrics {}
 
 impl Default for StoreMetrics {
     fn default() -> Self {

@@ -1,6 +1,5 @@
 //! The builder that opens a group.
 
-use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -71,7 +70,7 @@ impl EngineBuilder {
     ///
     /// Any [`OpenError`].
     pub async fn open(self) -> Result<Engine, OpenError> {
-        let clock = Arc::new(AssertUnwindSafe(Arc::clone(&self.options.clock)));
+        let clock = Arc::clone(&self.options.clock);
         let on_upgrade = self.on_upgrade.unwrap_or_else(|| Box::new(drop));
         let actor = Arc::new(actor::start(self.options, self.choices, on_upgrade).await?);
         Ok(Engine { actor, clock })
