@@ -110,6 +110,8 @@ pub(super) struct Model {
     rewound: BTreeSet<usize>,
     /// The ids under which a message was sent once more.
     again: BTreeMap<MessageId, Vec<MessageId>>,
+    /// Who sealed the control message with this id.
+    pub(super) control_authors: BTreeMap<MessageId, usize>,
 }
 
 impl Model {
@@ -486,7 +488,10 @@ impl Model {
             let is_done = fate.is_shown || fate.has_given_up || self.is_shown(*id, *reader);
             let may_go_unnoticed = fate.is_unkept || !confirms(sent.author, *reader);
             let is_dropped = fate.is_outlived || fate.is_reported;
-            let has_reason = has_failed || fate.is_excused || (is_dropped && may_go_unnoticed);
+            // Two copies of one device count alike, and take each other's confirmations.
+            let control_author = self.control_authors.get(id);
+            let is_excused = fate.is_excused || control_author.is_some_and(|by| *by != sent.author);
+            let has_reason = has_failed || is_excused || (is_dropped && may_go_unnoticed);
             // Only a kept copy can be wrapped again (`docs/wire/prekeys.md`).
             let is_beyond_repair = fate.was_unreadable && fate.is_unkept;
             if !is_done && !has_reason && !is_beyond_repair {

@@ -43,7 +43,11 @@ impl World {
             self.keys.encapsulations.push(first_part);
         }
         self.judge_life(index, is_message, opened.timestamp_ms)?;
-        if is_message && !self.is_ending {
+        if !is_message {
+            self.model
+                .control_authors
+                .insert(opened.message_id(), index);
+        } else if !self.is_ending {
             self.model.judge_pushed(opened.message_id(), to)?;
             // All other devices have exchanged prekeys while they were paired.
             if !self.predates(index, to) && prekey.is_none() {
