@@ -86,6 +86,7 @@ impl Pair {
         settle(self.folder.path(), &["guest"]);
     }
 
+    #[cfg(target_os = "linux")]
     #[track_caller]
     fn read(&self, name: &str) -> Vec<u8> {
         fs::read(self.path(name)).unwrap()
