@@ -6,14 +6,15 @@ use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
 use sealpost_protocol::extension::RelayInfo;
 use sealpost_protocol::key::NoisePublic;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
+use super::placing::Audience;
 use super::{Group, relay};
 use crate::core::transfer::{Failure, Fault, FileRelay};
 use crate::group::actor::Routes;
 use crate::net::dial::Dialler;
 use crate::net::session::extension::ExtensionSession;
-use crate::net::timing::{SPARE_SESSION_LIFE, Timing, relay_stagger};
+use crate::net::timing::{SPARE_SESSION_LIFE, Timing, probe_timeout, relay_stagger};
 use crate::os::mutex::lock;
 
 /// The session of the last probe, with its relay's key.
@@ -44,8 +45,13 @@ impl Group {
     /// Requests the limits of the best relay that accepts files, in a new session. The upload that
     /// follows reuses it, which saves three round trips: connecting, the handshake and an `Info`.
     pub(super) async fn probe(&self) -> Result<RelayInfo, Fault> {
-        let candidates = self.candidates(None, None).await?;
-        let ((session, info), key) = first_of(&candidates.relays, ask_for_limits).await?;
+        let candidates = self.candidates(Audience::Several, None).await?;
+        let ((session, info), key) = match first_of(&candidates.relays, ask_for_limits).await {
+            Err(Fault::Failed(_)) if let Some(own) = candidates.last_resort => {
+                (ask_for_limits(&own).await?, own.key)
+            }
+            best => best?,
+        };
         *lock(&self.spare_session) = Some((session, key));
         let spare = Arc::downgrade(&self.spare_session);
         tokio::spawn(async move {
@@ -55,6 +61,18 @@ impl Group {
             }
         });
         Ok(info)
+    }
+
+    /// Returns the limits of a relay that takes a transfer of this size, after the best one doesn't.
+    pub(super) async fn probe_for(&self, sealed_bytes: u64) -> Option<RelayInfo> {
+        let ask = |relay| async move {
+            let (_, info) = ask_for_limits(relay).await?;
+            let fits = sealed_bytes <= info.transfer_bytes_max;
+            fits.then_some(info).ok_or(Failure::TooLarge.into())
+        };
+        let relays = self.relays();
+        let found = timeout(probe_timeout(), first_of(&relays, ask)).await;
+        found.ok()?.ok().map(|(info, _)| info)
     }
 
     /// Like [`connect`], but takes the last probe's session if it is with the same relay.

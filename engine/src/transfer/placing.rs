@@ -23,8 +23,17 @@ pub(super) struct UploadSpec {
     pub(super) sealed_bytes: u64,
     /// The hashes of the release tokens.
     pub(super) recipients: Vec<TokenHash>,
-    /// The member whose relay is preferred, or `None` if the upload is for the whole group.
-    pub(super) member: Option<SigningPublic>,
+    pub(super) audience: Audience,
+}
+
+/// Whom an upload is for.
+#[derive(Clone, Copy)]
+pub(super) enum Audience {
+    Several,
+    /// One member, which asks for the files if it can't reach their relay.
+    Member(SigningPublic),
+    /// A member that has asked for the files, or gets a history. It must reach the relay.
+    Dependant(SigningPublic),
 }
 
 /// An upload that a relay has accepted.
@@ -39,35 +48,43 @@ pub(super) struct OpenUpload {
 pub(super) struct Candidates {
     /// Best first.
     pub(super) relays: Vec<FileRelay>,
-    /// See [`Placement::shared`].
-    shared: Option<NoisePublic>,
+    /// This device's own relay, if no member is known to use it. It takes what another one refuses.
+    pub(super) last_resort: Option<FileRelay>,
 }
 
 impl Group {
-    /// Ranks the relays for an upload to `member`, or else to the group.
+    /// Ranks the relays for an upload.
     pub(super) async fn candidates(
         &self,
-        member: Option<SigningPublic>,
+        audience: Audience,
         started: Option<NoisePublic>,
     ) -> Result<Candidates, TransferError> {
         let relays = self.relays();
         if relays.len() < 2 {
             return Ok(Candidates {
                 relays,
-                shared: None,
+                last_resort: None,
             });
         }
         let ranked = self.engine.actor().query(move |_, device| {
-            let shared = member.and_then(|member| device.last_heard_on(&member));
-            let own = relays.iter().find(|relay| relay.is_own_stand_in());
-            let is_own_relay_used = own.is_some_and(|own| device.is_answering_on(own.key));
-            let relays = Placement {
-                shared,
+            let own = relays.iter().find(|relay| relay.is_own_stand_in()).cloned();
+            let mut placement = Placement {
                 started,
-                is_own_relay_used,
+                is_own_relay_used: (own.as_ref())
+                    .is_some_and(|own| device.is_answering_on(own.key)),
+                ..Placement::default()
+            };
+            match audience {
+                Audience::Several => {}
+                Audience::Member(member) => placement.recipient = Some(member),
+                Audience::Dependant(member) => placement.shared = device.last_heard_on(&member),
             }
-            .order(relays);
-            Ok(Candidates { relays, shared })
+            let relays = placement.order(relays);
+            let last_resort = own.filter(|own| relays.iter().all(|relay| relay.key != own.key));
+            Ok(Candidates {
+                relays,
+                last_resort,
+            })
         });
         Ok(ranked.await?)
     }
@@ -78,7 +95,7 @@ impl Group {
         spec: &UploadSpec,
         started: Option<NoisePublic>,
     ) -> Result<OpenUpload, Fault> {
-        self.open_on(self.candidates(spec.member, started).await?, spec)
+        self.open_on(self.candidates(spec.audience, started).await?, spec)
             .await
     }
 
@@ -89,7 +106,8 @@ impl Group {
     ) -> Result<OpenUpload, Fault> {
         use Rejection::{Malformed, TransferCancelled, TransferReleased};
 
-        let (Candidates { mut relays, shared }, mut faults) = (candidates, Vec::new());
+        let (mut relays, mut last_resort) = (candidates.relays, candidates.last_resort);
+        let mut faults = Vec::new();
         while !relays.is_empty() {
             // Only the handshakes race, so that a single relay creates the transfer.
             let connected = first_of(&relays, |relay| self.connect_or_reuse(relay)).await;
@@ -109,11 +127,9 @@ impl Group {
                 Err(fault @ Fault::Rejected(TransferCancelled | TransferReleased | Malformed)) => {
                     return Err(fault);
                 }
-                // Waiting for room is better than leaving a recipient out.
-                Err(fault @ Fault::Rejected(_))
-                    if shared == Some(relay) && !fault.is_permanent() =>
-                {
-                    return Err(fault);
+                Err(fault @ Fault::Rejected(_)) => {
+                    faults.push(fault);
+                    relays.extend(last_resort.take());
                 }
                 Err(fault) => faults.push(fault),
             }
@@ -157,7 +173,8 @@ impl Group {
             if !is_silent && !is_superseded {
                 continue;
             }
-            let mut others = self.candidates(spec.member, Some(relay)).await?;
+            let mut others = self.candidates(spec.audience, Some(relay)).await?;
+            others.last_resort = None;
             match others.relays.iter().position(|other| other.key == relay) {
                 Some(rank) if !is_silent => others.relays.truncate(rank),
                 _ => others.relays.retain(|other| other.key != relay),

@@ -7,7 +7,7 @@ use sealpost_protocol::transfer::ReleaseToken;
 use tokio::time::timeout;
 
 use super::handle::Transfer;
-use super::placing::UploadSpec;
+use super::placing::{Audience, UploadSpec};
 use super::records::Durability;
 use super::{Group, TransferError};
 use crate::core::group::conversation::addressed::Addressed;
@@ -69,8 +69,11 @@ impl Transfer {
         }
         let (device, access) = (self.group.device_secret().await?, &self.offer.access);
         let (id, mut hashes, mut releases) = (*access.id(), Vec::new(), Vec::new());
-        let is_for_group = !self.is_history && self.addressed.is_none();
-        let member = recipients.first().map(|keys| keys.signing);
+        let audience = match recipients[..] {
+            [only] if self.is_history => Audience::Dependant(only.signing),
+            [only] => Audience::Member(only.signing),
+            _ => Audience::Several,
+        };
         for keys in recipients {
             if let Some(token) = ReleaseToken::for_recipient(&device, &keys.noise, &id) {
                 hashes.push(token.hash());
@@ -84,7 +87,7 @@ impl Transfer {
             secret: self.seed()?.upload_secret(),
             sealed_bytes: access.layout().sealed_bytes(),
             recipients: hashes,
-            member: member.filter(|_| !is_for_group),
+            audience,
         })
     }
 

@@ -12,7 +12,7 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, OfferProof};
 
 use super::handle::Transfer;
-use super::placing::UploadSpec;
+use super::placing::{Audience, UploadSpec};
 use super::slots::Origin;
 use super::upload::Purpose;
 use super::{Group, TransferError, Transfers, blocking};
@@ -162,7 +162,7 @@ impl Transfer {
             secret: request.secret.clone(),
             sealed_bytes: all_bytes.saturating_sub(Layout::offset(request.first_chunk)),
             recipients: Vec::new(),
-            member: Some(request.member),
+            audience: Audience::Dependant(request.member),
         }
     }
 }

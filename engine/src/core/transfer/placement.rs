@@ -1,7 +1,7 @@
 //! Decides which of a group's relays gets an upload.
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::key::{NoisePublic, SigningPublic};
 
 use crate::core::group::relays::relay_list::{RelayRole, RelayRoute};
 use crate::core::status::{ConnectFailure, Connection};
@@ -19,6 +19,8 @@ pub(crate) struct FileRelay {
     pub(crate) is_retired: bool,
     /// Whether it runs on this device.
     pub(crate) is_own: bool,
+    /// The member on whose device it runs.
+    pub(crate) host: Option<SigningPublic>,
 }
 
 impl FileRelay {
@@ -32,6 +34,7 @@ impl FileRelay {
             is_preferred: false,
             is_retired: false,
             is_own: false,
+            host: None,
         }
     }
 
@@ -51,6 +54,7 @@ impl FileRelay {
             is_preferred: route.is_preferred,
             is_retired: route.role == RelayRole::Fallback,
             is_own: route.is_own,
+            host: route.host,
         })
     }
 
@@ -77,8 +81,10 @@ impl FileRelay {
 /// What is known about an upload and its recipients.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Placement {
-    /// The relay on which the only recipient was last heard.
+    /// The relay on which a recipient that may reach no other one was last heard.
     pub(crate) shared: Option<NoisePublic>,
+    /// The only recipient, whose own relay is there whenever it is.
+    pub(crate) recipient: Option<SigningPublic>,
     /// The relay that has the beginning of the upload.
     pub(crate) started: Option<NoisePublic>,
     /// Whether a member was heard on this device's own relay lately.
@@ -101,9 +107,11 @@ impl Placement {
                 relay.is_retired,
                 !relay.attracts_uploads(),
                 self.started != Some(relay.key),
-                !relay.is_connected(),
                 // A file on the sender's own relay is out of reach as soon as the sender is off.
+                // An idle relay isn't connected, so that says less.
                 relay.is_own,
+                relay.host.is_none() || relay.host != self.recipient,
+                !relay.is_connected(),
             )
         });
         relays
@@ -195,12 +203,25 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn founders_own_relay_comes_after_the_other_connected_ones() {
+    fn founders_own_relay_comes_after_all_that_are_not_down() {
         let mut relays = relays();
         relays[0].is_own = true;
         assert_eq!(order(Placement::default(), &relays), [2, 3, 1]);
-        relays[1].connection = Connection::Connecting;
+        relays[1].connection = Connection::Disconnected(None);
+        assert_eq!(order(Placement::default(), &relays), [3, 2, 1]);
+        relays[1].connection = Connection::Disconnected(Some(ConnectFailure::NoAnswer));
         assert_eq!(order(Placement::default(), &relays), [3, 1, 2]);
+    }
+
+    #[test]
+    fn relay_of_the_only_recipient_comes_before_those_of_other_members() {
+        let (mut relays, recipient) = (relays(), Some(SigningPublic::from_bytes([9; 32])));
+        relays[2].host = recipient;
+        let placement = Placement {
+            recipient,
+            ..Placement::default()
+        };
+        assert_eq!(order(placement, &relays), [3, 1, 2]);
     }
 
     #[test]

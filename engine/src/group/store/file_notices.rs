@@ -73,7 +73,8 @@ pub(super) fn store_received(
                     secret.id().as_bytes(),
                     first_chunk,
                     proof.as_bytes(),
-                    integer(received.sent_at_ms.saturating_add(FILE_REQUEST_LIFE_MS)),
+                    // The member's clock may be wrong. It deletes the upload if it asks again.
+                    integer(now_ms.saturating_add(FILE_REQUEST_LIFE_MS)),
                     FILE_REQUESTS_MAX,
                 ],
             )
