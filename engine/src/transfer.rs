@@ -18,6 +18,8 @@ mod changes;
 mod cleanup;
 mod commands;
 mod connecting;
+mod copying;
+mod custodian;
 mod download;
 pub(crate) mod duplicates;
 mod error;
@@ -73,6 +75,7 @@ pub use self::backlog::FinishedUpload;
 use self::cache::Cache;
 pub use self::caller::{CallerSave, ForCaller, Packed};
 pub use self::changes::{Change, Changes};
+pub use self::custodian::Custodian;
 pub use self::duplicates::{CopyPass, Duplicate, VerifiedDuplicate};
 pub use self::error::TransferError;
 pub use self::finished_saves::FinishedSave;
@@ -94,7 +97,7 @@ use crate::core::group::message::AppMessageId;
 use crate::core::transfer::Stage;
 pub use crate::core::transfer::drive_folders::MissingDrive;
 pub use crate::core::transfer::duplicates::CopyCursor;
-pub use crate::core::transfer::{Failure, State, Wait};
+pub use crate::core::transfer::{Failure, RESERVED_BYTES, State, Wait};
 use crate::group::Engine;
 use crate::group::store::Store;
 use crate::group::store::offers::OfferRow;
@@ -102,8 +105,8 @@ use crate::net::timing::{CLEANUP_GRACE, LAST_REQUEST_GRACE};
 use crate::os::mutex::lock;
 use crate::os::tasks::{Tasks, idle};
 
-/// A transfer up to this size is copied into the profile when it is sent, and never queues behind
-/// a larger one.
+/// A transfer up to this size is copied into the profile before it is offered, and never queues
+/// behind a larger one.
 const SMALL_BYTES_MAX: u64 = 25 << 20;
 
 /// The limit on concurrent transfers per sender. Small and large ones are counted separately.
@@ -120,6 +123,8 @@ pub struct Status {
     pub state: State,
     /// In the state [`Wait::Sender`], the member that was asked to upload the files again, if any.
     pub awaited_member: Option<DeviceName>,
+    /// In the state [`Wait::RelayFull`], the members for which the relay is known to hold files.
+    pub room_held_for: Vec<DeviceName>,
     /// Whether this device or its phone is the sender.
     pub is_own: bool,
     /// The path, for display, of the source file that last couldn't be read.
@@ -192,6 +197,8 @@ struct Group {
     /// Held during a send and while orphaned files are removed. A send writes its files before its
     /// message, so they would otherwise be mistaken for orphans.
     creating: tokio::sync::Mutex<()>,
+    /// Held while a batch of chunks is copied from ordinary files.
+    copying: tokio::sync::Mutex<()>,
     /// Held while the history is searched for offers, so that no two searches overlap.
     refreshing: tokio::sync::Mutex<()>,
     /// Held during a cleanup, so that closing waits for it.
@@ -248,6 +255,7 @@ impl Transfers {
             large_slots: Slots::new(RUNNING_MAX),
             following_slots: Slots::new(FOLLOWING_MAX),
             creating: tokio::sync::Mutex::default(),
+            copying: tokio::sync::Mutex::default(),
             refreshing: tokio::sync::Mutex::default(),
             cleaning: tokio::sync::Mutex::default(),
             closing: CancellationToken::new(),

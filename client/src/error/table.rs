@@ -159,7 +159,8 @@ errors! {
         "folderFull"                             => Data "save-folder-full",
         "folderMissing"                          => Data "save-folder-missing",
         "folderUnwritable"                       => Data "save-folder-unwritable";
-    FileRefused(kind) "disabled" | "storage"     => Relay "relay-no-files",
+    FileRefused(kind, names) "disabled" | "heldForOthers"
+            | "storage"                          => Relay "relay-no-files",
         "relayTooOld"                            => Relay "relay-too-old-for-files",
         "tooLarge"                               => Relay "relay-files-too-large";
     FileSourceUnusable(kind, max, maxGib, system) "empty" | "unreadable" => Input "file-unreadable",

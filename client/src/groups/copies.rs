@@ -2,9 +2,12 @@
 //!
 //! The engine's [`CopyPass`] decides which copies can go. This module decides when a pass runs.
 //!
-//! Invariant: a copy is dropped only while [`KEEP_ONCE`] is on. Until the user has chosen, the
-//! passes only add up what could be freed, so that the window can ask once that is worth it.
+//! Invariant: a copy is dropped only on request, or while [`KEEP_ONCE`] is on. Until the user has
+//! chosen, the passes only add up what could be freed, so that the window can ask once that is
+//! worth it.
 
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,7 +22,7 @@ use super::scope::Scope;
 use crate::error::{Error, ErrorCode};
 use crate::profile::settings::{COPY_PROGRESS, CopyProgress, KEEP_ONCE};
 use crate::runtime::blocking;
-use crate::view::{GroupStorage, StorageView};
+use crate::view::{FileSpace, GroupStorage, RemainingCopy, StorageView};
 
 /// The first pass waits this long, so that it doesn't slow down the start.
 const START_DELAY: Duration = Duration::from_secs(2 * 60);
@@ -29,6 +32,9 @@ const PASS_INTERVAL: Duration = Duration::from_secs(60 * 60);
 
 /// The window asks for the choice once this much could be freed.
 const OFFER_BYTES_MIN: u64 = 1 << 30;
+
+/// How many of the copies that couldn't be freed are named.
+const NAMED_COPIES_MAX: usize = 100;
 
 /// The passes over one group's copies. Their persistent state is in [`CopyProgress`].
 pub(crate) struct Copies {
@@ -87,6 +93,50 @@ impl Copies {
             // If this can't be stored, the next sweep corrects the count.
             let _ = self.store(None).await;
         }
+    }
+
+    /// Drops the copies whose files are in a safe place, whatever their age, and expired parts of
+    /// others. Returns the bytes freed.
+    async fn free(&self) -> Result<u64, Error> {
+        let _advancing = self.progress_lock.lock().await;
+        let mut freed_bytes = self.files.transfers().remove_expired_parts().await;
+        let mut pass = self.begin(CopyCursor::default()).await.ignoring_age();
+        while let Some(duplicate) = pass.next_duplicate().await? {
+            if let Some(verified) = duplicate.verify().await {
+                freed_bytes += verified.drop_copy().await?;
+            }
+        }
+        self.forget_count().await;
+        Ok(freed_bytes)
+    }
+
+    /// Returns the largest copies, and how many there are in all.
+    async fn remaining(&self) -> Result<(Vec<RemainingCopy>, u64), Error> {
+        let mut sizes = self.files.transfers().copy_sizes().await;
+        let count = sizes.len() as u64;
+        sizes.sort_by_key(|(_, bytes)| Reverse(*bytes));
+        let sizes = BTreeMap::from_iter(sizes.into_iter().take(NAMED_COPIES_MAX));
+        let offers = self
+            .scope
+            .engine
+            .file_offers(sizes.keys().copied().collect());
+        let named = offers
+            .await?
+            .into_iter()
+            .map(|(position, offer)| RemainingCopy {
+                group: self.scope.id.clone(),
+                group_name: self.scope.engine.group_name().unwrap_or_default(),
+                position,
+                name: offer
+                    .items
+                    .into_iter()
+                    .next()
+                    .map(|item| item.name)
+                    .unwrap_or_default(),
+                item_count: offer.item_count.into(),
+                bytes: sizes[&position],
+            });
+        Ok((named.collect(), count))
     }
 
     /// Whether passes drop copies or only count them. `None` if the user wants no passes.
@@ -183,6 +233,25 @@ impl Groups {
         }
         let keep_once = self.context.setting(KEEP_ONCE);
         Ok(StorageView { keep_once, groups })
+    }
+
+    /// Returns the disk usage of all groups' files. If `free` is set, first deletes the copies that
+    /// only duplicate ordinary files, and names the others.
+    pub(crate) async fn file_space(&self, free: bool) -> Result<FileSpace, Error> {
+        self.ensure_all_open().await?;
+        let mut space = FileSpace::default();
+        for group in self.all() {
+            if free {
+                space.freed_bytes += group.copies.free().await?;
+                let (named, count) = group.copies.remaining().await?;
+                space.remaining.extend(named);
+                space.remaining_count += count;
+            }
+            space.used_bytes += group.files.transfers().space_used().await;
+        }
+        space.remaining.sort_by_key(|copy| Reverse(copy.bytes));
+        space.remaining.truncate(NAMED_COPIES_MAX);
+        Ok(space)
     }
 
     pub(crate) async fn set_keep_once(&self, on: bool) -> Result<(), Error> {

@@ -1,4 +1,4 @@
-//! Starts a group's file transfers, publishes their progress and reports their disk usage.
+//! Starts a group's file transfers and publishes their progress.
 //!
 //! Transfers resume and new files are downloaded only while the group is receiving. Otherwise, a
 //! transfer runs only if a command asks for it, so that sending a text never starts a download.
@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use sealpost_engine::profile::{Profile, files_path};
 use sealpost_engine::tasks::{idle, timeout};
-use sealpost_engine::transfer::{Destination, ForCaller, State, Transfers};
+use sealpost_engine::transfer::{Custodian, Destination, ForCaller, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
 
@@ -28,11 +28,12 @@ use self::view::transfer_view;
 pub(super) use self::view::upload_state;
 use super::Groups;
 use super::conversation::message_at;
+use super::issues::Issues;
 use super::scope::Scope;
 use crate::error::{Error, ErrorCode, destination_not_unicode, invalid};
-use crate::profile::settings::FETCH_ALL_GROUPS;
+use crate::profile::settings::{FETCH_ALL_GROUPS, KEEP_ONCE};
 use crate::view::event::Event;
-use crate::view::{FileSpace, SaveFile, TransferChanged, TransferView};
+use crate::view::{SaveFile, TransferChanged, TransferView};
 
 /// The maximum number of transfer change notifications that are coalesced into one batch.
 const CHANGES_PER_ROUND: usize = 1_024;
@@ -56,6 +57,8 @@ pub(crate) struct Files {
     cleanup_due: watch::Sender<()>,
     /// Wakes automatic saving.
     saves_due: watch::Sender<()>,
+    /// Wakes the task that decides which transfers need a copy in the profile.
+    reviews_due: watch::Sender<()>,
 }
 
 impl Files {
@@ -75,6 +78,7 @@ impl Files {
             fetches_all: FETCH_ALL_GROUPS.get(profile).contains(&scope.id).into(),
             fetches_due: watch::Sender::new(()),
             cleanup_due: watch::Sender::new(()),
+            reviews_due: watch::Sender::new(()),
             saves_due,
             transfers,
             scope,
@@ -89,16 +93,32 @@ impl Files {
     }
 
     /// Spawns a task that resumes unfinished transfers and fetches new files as the settings allow.
-    pub(super) fn start_fetching(self: &Arc<Self>) {
+    /// Spawns another that takes the copies without which a file could be lost.
+    pub(super) fn start_fetching(self: &Arc<Self>, issues: Arc<Issues>) {
         self.run_on(&self.fetches_due, |this| async move {
-            this.with_fetch_limit().refresh().await
+            this.with_fetch_limit().refresh().await;
+            this.reviews_due.send_replace(());
         });
+        self.run_on(&self.reviews_due, move |this| {
+            this.review(Arc::clone(&issues))
+        });
+    }
+
+    async fn review(self: Arc<Self>, issues: Arc<Issues>) {
+        let context = &self.scope.context;
+        let (profile, keeps_once) = (context.setup.directory(), context.setting(KEEP_ONCE));
+        let custodian = Custodian::new(self.with_fetch_limit(), profile, keeps_once == Some(true));
+        if custodian.run().await {
+            issues.invalidate();
+            context.changed();
+        }
     }
 
     /// Spawns a task that cleans up transfers now and after each [`Self::clean_up`] call.
     pub(super) fn start_cleanup(self: &Arc<Self>) {
         self.run_on(&self.cleanup_due, |this| async move {
-            this.transfers.clean_up().await
+            this.transfers.clean_up().await;
+            this.reviews_due.send_replace(());
         });
     }
 
@@ -106,7 +126,7 @@ impl Files {
     fn run_on<F: Future<Output = ()> + Send + 'static>(
         self: &Arc<Self>,
         due: &watch::Sender<()>,
-        work: fn(Arc<Self>) -> F,
+        work: impl Fn(Arc<Self>) -> F + Send + 'static,
     ) {
         let (this, mut requests) = (Arc::downgrade(self), due.subscribe());
         requests.mark_changed();
@@ -259,24 +279,6 @@ impl Groups {
         }
         Ok(())
     }
-
-    /// Returns the disk usage of all groups' files. If `free` is set, deletes cached copies first.
-    pub(crate) async fn file_space(&self, free: bool) -> Result<FileSpace, Error> {
-        self.ensure_all_open().await?;
-        let (mut used_bytes, mut freed_bytes) = (0, 0);
-        for group in self.all() {
-            let transfers = group.files.transfers();
-            if free {
-                freed_bytes += transfers.free_space().await;
-                group.copies.forget_count().await;
-            }
-            used_bytes += transfers.space_used().await;
-        }
-        Ok(FileSpace {
-            used_bytes,
-            freed_bytes,
-        })
-    }
 }
 
 /// Rejects relative paths, because an API caller may have a different working directory.
@@ -342,6 +344,12 @@ async fn publish_changes(this: Weak<Files>, mut changes: mpsc::UnboundedReceiver
             // Mere progress changes nothing for automatic saving.
             if !matches!(status.state, State::Downloading | State::Saving) {
                 this.saves_due.send_replace(());
+            }
+            if !matches!(
+                status.state,
+                State::Uploading | State::Downloading | State::Saving
+            ) {
+                this.reviews_due.send_replace(());
             }
             let upload = upload_state(&status);
             let is_delivery_changed =

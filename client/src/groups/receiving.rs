@@ -110,7 +110,7 @@ impl Group {
     pub(super) fn start_receiving(&self) {
         if !std::mem::replace(&mut self.state().is_receiving, true) {
             self.scope.engine.keep_receiving();
-            self.files.start_fetching();
+            self.files.start_fetching(Arc::clone(&self.issues));
         }
     }
 }

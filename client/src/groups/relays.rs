@@ -155,6 +155,7 @@ impl Groups {
         if engine.members().iter().all(|one| one.id != member) {
             return Err(ErrorCode::MemberUnknown.into());
         }
+        let files_not_here = self.transfers(&args.group)?.count_only_on(&member).await?;
         let (dropping, keeping) = tokio::try_join!(
             engine.removal_impact(member.clone(), AddedServers::Drop),
             engine.removal_impact(member, AddedServers::Keep),
@@ -165,6 +166,7 @@ impl Groups {
             dropping: removal_outcome(&dropping),
             keeping: removal_outcome(&keeping),
             can_stand_in,
+            files_not_here,
         })
     }
 }

@@ -14,9 +14,11 @@ mod interruptions;
 mod keep_awake;
 mod keeping;
 mod keeping_once;
+mod last_copy;
 mod opening;
 mod receiving;
 mod removal;
+mod routes;
 mod sending;
 
 use std::fs;
@@ -38,6 +40,8 @@ use crate::view::event::Event;
 use crate::view::timeline::Content;
 
 const MIB: usize = 1 << 20;
+
+const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// More than is fetched automatically, and more than is copied into the sender's profile.
 const LARGE: usize = 26 * MIB;
@@ -183,6 +187,22 @@ impl Scene {
         folder
     }
 
+    /// Unlike the downloads folder, this is a safe place for the only copy of a file.
+    fn pictures(&self) -> PathBuf {
+        self.data.path().join("pictures")
+    }
+
+    fn pass_days(&self, days: u64) {
+        for device in [&self.sender, &self.recipient] {
+            device.app.clock.advance(days * DAY_MS);
+        }
+    }
+
+    async fn let_days_pass(&self, days: u64) {
+        self.pass_days(days);
+        settle().await;
+    }
+
     fn transfers_on_relay(&self) -> u64 {
         self.relay.running().file_stats().transfers
     }
@@ -210,6 +230,19 @@ impl Device {
 
     async fn json(&self, method: &str, args: Value) -> Value {
         self.call(method, args).await.unwrap()
+    }
+
+    /// The id of the other computer.
+    async fn addressee(&self) -> Value {
+        let listed = &self.app.group_json(&self.group).await["addressees"][0];
+        assert_eq!(listed["isOutdated"], false);
+        listed["id"].clone()
+    }
+
+    async fn remove_other_computer(&self) {
+        let member = self.app.group(&self.group).await.members.remove(0).id;
+        self.json("remove_member_with", json!({ "member": member }))
+            .await;
     }
 
     /// Answers the file dialogs with `path`, which is also the downloads folder.

@@ -69,7 +69,7 @@ pub struct TransferView {
     /// What it waits for, in the state `waiting`.
     pub wait: Option<TransferWait>,
     /// Why it stopped, in the state `failed`. While `waiting`, it may say more than `wait`: that the
-    /// relay's storage fails, or which member was asked for the files.
+    /// relay's storage fails, for whom a full relay holds files, or which member was asked for them.
     pub failure: Option<Error>,
     /// How many bytes of the running upload, download or save are done.
     pub done_bytes: u64,
@@ -280,13 +280,35 @@ pub struct FilePiece {
 }
 
 /// The answer of `file_space` and `free_file_space`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct FileSpace {
     /// How many bytes the files of all groups take in the profile.
     pub used_bytes: u64,
     /// How many bytes this call freed.
     pub freed_bytes: u64,
+    /// The largest 100 of the copies that this call couldn't free. Each may be the last one.
+    pub remaining: Vec<RemainingCopy>,
+    /// How many such copies there are.
+    pub remaining_count: u64,
+}
+
+/// A copy in the profile that only `remove_file_copy` deletes.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct RemainingCopy {
+    /// The group.
+    pub group: String,
+    /// Its name on this device.
+    pub group_name: String,
+    /// The message's position.
+    pub position: u64,
+    /// The name of its first top-level item.
+    pub name: String,
+    /// How many top-level items it has.
+    pub item_count: u64,
+    /// The space that the copy takes.
+    pub bytes: u64,
 }
 
 /// A recipient's report that it has downloaded a message's files.

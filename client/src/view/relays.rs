@@ -167,6 +167,8 @@ pub struct RemovalPreview {
     pub keeping: RemovalOutcome,
     /// Whether the relay on this computer could start serving the group.
     pub can_stand_in: bool,
+    /// How many messages have files that aren't on this computer, and that only the member may have.
+    pub files_not_here: u64,
 }
 
 /// Who can still be reached after a removal.

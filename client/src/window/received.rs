@@ -162,11 +162,7 @@ impl WindowSession {
             return Ok(());
         };
         let group = self.client.groups.get(&args.group)?;
-        group.auto_save.set(Some(folder), args.from).await?;
-        match args.keep_once {
-            Some(on) => self.client.groups.set_keep_once(on).await,
-            None => Ok(()),
-        }
+        group.auto_save.set(Some(folder), args.from).await
     }
 
     /// Asks for a file name if the message has one file, and for a folder otherwise.

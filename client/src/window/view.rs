@@ -140,9 +140,6 @@ pub(crate) struct ChooseAutoSave {
     pub(crate) group: String,
     /// The position of the first message to save; null for the next that arrives.
     pub(crate) from: Option<u64>,
-    /// The choice for `set_keep_once`, which counts only if a folder is chosen.
-    #[ts(optional)]
-    pub(crate) keep_once: Option<bool>,
 }
 
 /// The arguments of `set_keeps_location`.

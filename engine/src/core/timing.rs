@@ -309,6 +309,15 @@ pub(crate) const BACKLOG_COPIES_MIN: usize = 4;
 /// How often an ending group tries a connected relay with copies that another relay already has.
 pub(crate) const ENDING_ATTEMPTS_MAX: u32 = 3;
 
+/// How long a member may leave a message unconfirmed before its files give way on a full relay.
+pub(crate) const ABSENT_AFTER_MS: u64 = 60_000;
+
+/// How long a recipient leaves a large transfer to its user before it downloads it: a week.
+pub(crate) const CUSTODY_DELAY_MS: u64 = 7 * 24 * 3_600_000;
+
+/// How often a copy that didn't fit on the disk is tried again.
+pub(crate) const CUSTODY_RETRY_MS: u64 = 3_600_000;
+
 /// How long the profile keeps its copy of files that also exist as ordinary files: 30 days.
 pub(crate) const COPY_KEPT_MS: u64 = 30 * 24 * 60 * 60 * 1_000;
 

@@ -7,6 +7,7 @@
 //! durable. After a crash, a transfer continues from that number.
 
 mod asking;
+mod custody;
 pub(crate) mod drive_folders;
 pub(crate) mod duplicates;
 mod flow;
@@ -18,6 +19,8 @@ mod search;
 mod speed;
 
 pub(crate) use asking::{Asking, AskingStep, RequestState, SentRequest};
+pub use custody::RESERVED_BYTES;
+pub(crate) use custody::{Custody, Fetching, Need};
 pub(crate) use drive_folders::{DriveFolders, MissingDrive};
 pub(crate) use duplicates::{CopyCursor, KeptCopy, Visit};
 pub(crate) use flow::{Download, Upload};

@@ -59,7 +59,7 @@ impl Transfer {
     fn absence(&self, task: Task, fault: Fault) -> Option<Absence> {
         let (plan, held) = self.plan();
         if self.message.is_none()
-            || self.is_ended_by_removal()
+            || self.group.has_ended()
             || plan.is_readable(held)
             || plan.next_task(held) != Some(task)
         {

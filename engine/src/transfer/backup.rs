@@ -11,7 +11,7 @@ use sealpost_protocol::transfer::TransferAccess;
 use tokio::runtime::Handle;
 
 use super::records::Record;
-use super::storage::{self, Storage};
+use super::storage::{self, Reserve, Storage};
 use super::{Status, TransferError, Transfers};
 use crate::core::backup_record::MessagePart;
 use crate::core::error::EngineError;
@@ -115,7 +115,7 @@ impl RestoredCopy {
     pub(crate) fn append(&mut self, chunk: &[u8]) -> Result<u64, TransferError> {
         let index = self.written;
         self.access.verify(index, chunk)?;
-        self.storage.check_room(index + 1)?;
+        self.storage.check_room(index + 1, Reserve::Asked)?;
         self.storage.write_chunk(index, chunk)?;
         self.written += 1;
         Ok(file_bytes(&self.access, index))

@@ -4,6 +4,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use sealpost_protocol::key::MemberId;
+
 use super::handle::Transfer;
 use super::records::{Durability, Record};
 use super::saving::{SaveKind, SaveRequest};
@@ -24,19 +26,17 @@ impl Transfers {
     pub async fn fetch(&self, position: u64) -> Result<(), TransferError> {
         let transfer = self.load_for_download(position).await?;
         let (plan, held) = transfer.plan();
+        let ask = |transfer: &Transfer| transfer.update(|record| record.plan.is_unasked = false);
         if plan.is_readable(held)
             || plan.awaits_phone(held)
-            || (plan.wants_copy && is_active(&plan))
+            || (plan.wants_copy && !plan.is_unasked && is_active(&plan))
+            || transfer.change_download(ask).await?
         {
             transfer.ensure_running().await;
             return Ok(());
         }
-        self.change_plan(position, |plan, held| {
-            plan.handle_resume(held)?;
-            plan.wants_copy = true;
-            Ok(())
-        })
-        .await
+        self.change_plan(position, |plan, held| Ok(plan.handle_fetch(held)?))
+            .await
     }
 
     /// Saves a transfer's files, from what this device has or else directly from the relay. An
@@ -56,7 +56,7 @@ impl Transfers {
     /// # Errors
     ///
     /// As [`Self::save`]. Unless a drive is mounted at `drive`, it creates nothing and fails with
-    /// `NotFound`.
+    /// `NotFound`. It downloads nothing of a removed member.
     pub async fn save_automatically(
         &self,
         position: u64,
@@ -89,17 +89,20 @@ impl Transfers {
         kind: SaveKind,
     ) -> Result<(), TransferError> {
         let transfer = self.load_for_download(position).await?;
-        let record = transfer.record();
+        let (record, held) = (transfer.record(), transfer.plan().1);
+        let is_suspect = transfer.live().is_author_removed() && !record.plan.is_readable(held);
+        if is_suspect && matches!(kind, SaveKind::Automatic(_)) {
+            return Err(Failure::Removed.into());
+        }
         if record.destination.as_ref() == Some(&destination) && is_active(&record.plan) {
             transfer.ensure_running().await;
             return Ok(());
         }
         let preparing = Arc::clone(&transfer);
         let request = blocking(move || preparing.prepare_save(destination, kind)).await?;
-        if !transfer.add_save_to_download(request.clone()).await? {
-            return self
-                .change(position, move |transfer| transfer.request_save(request))
-                .await;
+        let save = move |transfer: &Transfer| transfer.request_save(request);
+        if !transfer.change_download(save.clone()).await? {
+            return self.change(position, save).await;
         }
         if transfer.plan().1.is_kept() {
             // The download may have finished before it saw the save request, so restart the job.
@@ -175,8 +178,8 @@ impl Transfers {
         .await
     }
 
-    /// Removes the copy in the profile, unless an upload or a save needs it. The transfer is not
-    /// downloaded again automatically.
+    /// Removes the copy in the profile, unless an upload or a save needs it, although it may be the
+    /// last one. No other is made automatically.
     ///
     /// # Errors
     ///
@@ -188,7 +191,10 @@ impl Transfers {
                 return Ok(());
             }
             transfer.remove_chunks()?;
-            transfer.update(|record| record.plan.handle_copy_removed())
+            transfer.update(|record| {
+                record.plan.handle_copy_removed();
+                record.plan.is_declined = true;
+            })
         })
         .await
     }
@@ -245,40 +251,64 @@ impl Transfers {
         self.copies().await.values().sum()
     }
 
-    /// Removes the complete copies that no upload, save or phone needs, and the partial ones that
-    /// have expired. Returns the bytes freed.
-    pub async fn free_space(&self) -> u64 {
-        let (copies, mut freed) = (self.copies().await, 0);
-        for row in self.rows_from(0).await.unwrap_or_default() {
-            if let Some(bytes) = copies.get(&label_of(&row))
-                && self.remove_if_unneeded(row.position).await == Ok(true)
-            {
+    /// Returns the position and the size in bytes of each copy in the profile, also of partial ones.
+    pub async fn copy_sizes(&self) -> Vec<(u64, u64)> {
+        let (copies, rows) = (self.copies().await, self.rows_from(0).await);
+        let rows = rows.into_iter().flatten().filter(|row| !row.is_history);
+        rows.filter_map(|row| Some((row.position, *copies.get(&label_of(&row))?)))
+            .collect()
+    }
+
+    /// Removes the partial copies that have expired and aren't being downloaded. Returns the bytes
+    /// freed.
+    pub async fn remove_expired_parts(&self) -> u64 {
+        let mut freed = 0;
+        for (position, bytes) in self.copy_sizes().await {
+            if self.remove_if_expired(position).await == Ok(true) {
                 freed += bytes;
             }
         }
         freed
     }
 
-    async fn remove_if_unneeded(&self, position: u64) -> Result<bool, TransferError> {
+    async fn remove_if_expired(&self, position: u64) -> Result<bool, TransferError> {
         let transfer = self.load(position).await?;
         let (plan, held) = transfer.plan();
-        let is_downloading = plan.wants_save || (plan.wants_copy && is_active(&plan));
-        if held.is_kept() && !plan.needs_copy(held) && !transfer.is_offered_to_own_phone() {
-            self.remove_copy(position).await?;
-        } else if !held.is_kept() && !is_downloading && transfer.is_expired() {
-            let expire = |plan: &mut Plan, held| {
-                if plan.awaits_phone(held) {
-                    plan.handle_failure(Failure::Expired);
-                } else {
-                    plan.handle_cancel_download(held);
-                }
-                Ok(())
-            };
-            self.change_plan(position, expire).await?;
-        } else {
+        let is_needed = plan.wants_save
+            || (plan.wants_copy && is_active(&plan))
+            || (plan.upload == UploadState::Pending && !plan.awaits_phone(held));
+        if held.is_kept() || is_needed || !transfer.is_expired() {
             return Ok(false);
         }
-        Ok(true)
+        let expire = |plan: &mut Plan, held| {
+            if plan.awaits_phone(held) {
+                plan.handle_failure(Failure::Expired);
+            } else {
+                plan.handle_cancel_download(held);
+            }
+            Ok(())
+        };
+        self.change_plan(position, expire).await.map(|()| true)
+    }
+
+    /// Counts the transfers that can't be read here, and that no member but `member` is known to
+    /// have: its own, or all if it is the only other one.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::status`].
+    pub async fn count_only_on(&self, member: &MemberId) -> Result<u64, TransferError> {
+        let (is_only_other, mut count) = (self.group.engine.members().len() == 1, 0);
+        for row in self.rows_from(0).await? {
+            let is_concerned = (is_only_other || row.author == *member) && !row.is_history;
+            if is_concerned && !row.is_cancelled {
+                let transfer = self.group.read_stored(row.position).await?;
+                let (plan, held) = transfer.plan();
+                let is_lost = plan.failure.is_some_and(Failure::is_final);
+                count += u64::from(!plan.is_readable(held) && !plan.is_saved && !is_lost);
+            }
+        }
+        Ok(count)
     }
 
     async fn copies(&self) -> BTreeMap<String, u64> {
@@ -307,7 +337,6 @@ impl Transfers {
         self.change(position, |transfer| {
             let (mut plan, held) = transfer.plan();
             change(&mut plan, held)?;
-            transfer.note_command();
             transfer.update(|record| record.plan = plan)
         })
         .await
@@ -333,11 +362,11 @@ impl Transfer {
         !plan.wants_save && plan.next_task(held) == Some(Task::Fetch(held.chunks))
     }
 
-    /// Adds a save to a running download without stopping it, to keep the chunks in flight. Returns
+    /// Runs `change` without stopping a running download, to keep the chunks in flight. Returns
     /// `false` if no download is running.
-    async fn add_save_to_download(
+    async fn change_download(
         self: &Arc<Self>,
-        request: SaveRequest,
+        change: impl FnOnce(&Self) -> Result<(), TransferError> + Send + 'static,
     ) -> Result<bool, TransferError> {
         // A save may hold `updating` while its drive hangs, so check before locking too.
         if !self.is_only_fetching() {
@@ -349,7 +378,7 @@ impl Transfer {
             if !transfer.is_only_fetching() {
                 return Ok(false);
             }
-            transfer.request_save(request).map(|()| true)
+            change(transfer).map(|()| true)
         })
         .await
     }
@@ -359,7 +388,6 @@ impl Transfer {
         self.finish_published_save(&request.destination);
         let (mut plan, held) = self.plan();
         plan.handle_save(held, self.should_auto_fetch())?;
-        self.note_command();
         self.update(|record| {
             record.plan = plan;
             request.apply(record);

@@ -16,10 +16,10 @@ use super::locating::Located;
 use super::relay::unexpected;
 use super::save_drive::SaveWriter;
 use super::slots::Slot;
-use super::storage::Count;
+use super::storage::{Count, Reserve};
 use super::{Destination, TransferError, joined};
 use crate::core::timing::MEMBER_WAIT_MS;
-use crate::core::transfer::{Download, Failure, Fault, SentRequest, Task};
+use crate::core::transfer::{Download, Failure, Fault, RESERVED_BYTES, SentRequest, Task};
 use crate::net::timing::SLOW_CHUNK_DELAY;
 
 type Syncing = crate::actor::BoxFuture<Result<(), TransferError>>;
@@ -63,7 +63,7 @@ impl Transfer {
     async fn fetch(self: &Arc<Self>, end: u32, request: Option<&SentRequest>) -> Result<(), Fault> {
         let room = self.on_disk(move |transfer| {
             transfer.storage.mark_incomplete()?;
-            transfer.storage.check_room(end)
+            transfer.check_room(end)
         });
         room.await?;
         let start = self.live().held.kept;
@@ -73,6 +73,15 @@ impl Transfer {
         };
         self.transfer_from_relay(Task::Fetch(end), start..end, request, sink)
             .await
+    }
+
+    /// Fails unless the first `end` chunks fit into the profile. This blocks.
+    fn check_room(&self, end: u32) -> Result<(), TransferError> {
+        let reserve = match self.is_fetching_unasked(Task::Fetch(end)) {
+            true => Reserve::Unasked(RESERVED_BYTES),
+            false => Reserve::Asked,
+        };
+        self.storage.check_room(end, reserve)
     }
 
     /// Writes the files into the partial folder, from local chunks first and then from the relay,
@@ -296,6 +305,8 @@ impl Transfer {
             Some(_) if waited >= Duration::from_millis(MEMBER_WAIT_MS) => {
                 return Err(Fault::Stalled);
             }
+            // What a removed device has yet to upload could be anything.
+            None if self.live().is_author_removed() => return Err(Failure::Removed.into()),
             None if self.is_expired() => return Err(Failure::Expired.into()),
             _ => {}
         }
@@ -322,6 +333,8 @@ impl Transfer {
             }
         } else {
             access.verify(index, chunk).map_err(|_| Failure::Damaged)?;
+            // Other downloads take room too.
+            self.check_room(index + 1)?;
             self.storage.write_chunk(index, chunk)?;
         }
         Ok(sink)

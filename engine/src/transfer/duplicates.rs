@@ -30,14 +30,13 @@ const PAGE_ROWS: usize = 32;
 /// One pass over the copies of a group that have become due. It keeps no transfer in memory.
 pub struct CopyPass {
     transfers: Transfers,
-    profile: PathBuf,
+    places: SafePlaces,
     cursor: CopyCursor,
     /// For a sweep, the labels of the transfers that have a copy.
     copies: Option<BTreeSet<String>>,
     completes_drops: bool,
+    ignores_age: bool,
     rows: VecDeque<OfferRow>,
-    /// Read when the first copy needs it.
-    locations: Option<Arc<Locations>>,
 }
 
 impl CopyPass {
@@ -51,12 +50,12 @@ impl CopyPass {
         }
         Self {
             transfers: transfers.clone(),
-            profile,
+            places: SafePlaces::new(profile),
             cursor,
             copies,
             completes_drops: false,
+            ignores_age: false,
             rows: VecDeque::new(),
-            locations: None,
         }
     }
 
@@ -64,6 +63,13 @@ impl CopyPass {
     #[must_use]
     pub const fn completing_drops(mut self) -> Self {
         self.completes_drops = true;
+        self
+    }
+
+    /// Lets the pass yield young copies too, because the user wants their space now.
+    #[must_use]
+    pub const fn ignoring_age(mut self) -> Self {
+        self.ignores_age = true;
         self
     }
 
@@ -114,6 +120,10 @@ impl CopyPass {
             let Some(row) = self.rows.pop_front() else {
                 return Ok(None);
             };
+            if self.ignores_age {
+                self.cursor.pass(row.position);
+                return Ok(Some(row));
+            }
             let now_ms = group.engine.now_ms();
             match self.cursor.visit(row.position, row.stored_at_ms, now_ms) {
                 Visit::Examine => return Ok(Some(row)),
@@ -134,17 +144,22 @@ impl CopyPass {
             }
             return Ok(None);
         }
+        let read =
+            move |store: &Store| Ok((store.is_awaited(position)?, store.is_downloaded(position)?));
+        let (is_awaited, is_downloaded) = group.store(read).await?;
+        // Whoever sends a file may delete it before anybody has downloaded it.
+        let is_on_offer = is_downloaded == Some(false) && !transfer.is_expired();
         let copy = KeptCopy {
             plan,
             held,
             stored_at_ms: transfer.stored_at_ms,
             saved_at_ms: transfer.record().saved_at_ms,
-            is_awaited: group.store(move |store| store.is_awaited(position)).await?,
+            is_awaited: is_awaited || is_on_offer || transfer.is_offered_to_own_phone(),
         };
-        if !copy.is_due(group.engine.now_ms()) {
+        if !copy.is_due(group.engine.now_ms()) && !(self.ignores_age && copy.is_unneeded()) {
             return Ok(None);
         }
-        let locations = self.locations().await?;
+        let locations = self.places.locations().await?;
         let found = blocking(move || -> io::Result<_> {
             let candidates = OrdinaryFiles::find(&transfer, locations)?;
             Ok((!candidates.is_empty()).then(|| Duplicate {
@@ -155,6 +170,29 @@ impl CopyPass {
             }))
         });
         found.await.map_err(TransferError::destination)
+    }
+}
+
+/// The places on this computer that may hold the only copy of a file.
+pub(super) struct SafePlaces {
+    profile: PathBuf,
+    /// Read when the first transfer needs it.
+    locations: Option<Arc<Locations>>,
+}
+
+impl SafePlaces {
+    pub(super) const fn new(profile: PathBuf) -> Self {
+        Self {
+            profile,
+            locations: None,
+        }
+    }
+
+    /// Whether a source or a save of `transfer` is in such a place, and looks unchanged.
+    pub(super) async fn hold(&mut self, transfer: &Arc<Transfer>) -> Result<bool, TransferError> {
+        let (locations, transfer) = (self.locations().await?, Arc::clone(transfer));
+        let found = blocking(move || OrdinaryFiles::find(&transfer, locations)).await;
+        Ok(!found.map_err(TransferError::destination)?.is_empty())
     }
 
     async fn locations(&mut self) -> Result<Arc<Locations>, TransferError> {
@@ -190,11 +228,14 @@ impl Duplicate {
         let _stop_if_cancelled = stop.clone().drop_guard();
         blocking(move || {
             let mut candidates = std::mem::take(&mut self.candidates).into_iter();
-            let (stamps, files) = candidates
-                .find_map(|files| Some((files.compare(&self.transfer, &stop)?, files)))?;
+            let (fingerprint, stamps, files) = candidates.find_map(|files| {
+                let fingerprint = files.fingerprint().ok()?;
+                Some((fingerprint, files.compare(&self.transfer, &stop)?, files))
+            })?;
             Some(VerifiedDuplicate {
                 duplicate: self,
                 files,
+                fingerprint,
                 stamps,
             })
         })
@@ -206,12 +247,14 @@ impl Duplicate {
 pub struct VerifiedDuplicate {
     duplicate: Duplicate,
     files: OrdinaryFiles,
+    /// The files' metadata from before the comparison.
+    fingerprint: String,
     stamps: Vec<ChunkStamp>,
 }
 
 impl VerifiedDuplicate {
-    /// Drops the copy, and returns the bytes freed. That is 0 if the transfer has changed since it
-    /// was examined, or if its state can't be written.
+    /// Drops the copy, and returns the bytes freed. That is 0 if the transfer or its files have
+    /// changed since they were examined, or if its state can't be written.
     ///
     /// # Errors
     ///
@@ -234,7 +277,11 @@ impl VerifiedDuplicate {
         let (examined, storage) = (&self.duplicate.transfer, &current.storage);
         let is_same = storage.label() == examined.storage.label()
             && current.record() == examined.record()
-            && current.plan().1.is_kept();
+            && current.plan().1.is_kept()
+            && self
+                .files
+                .fingerprint()
+                .is_ok_and(|now| now == self.fingerprint);
         if !is_same {
             return Err(TransferError::Unknown);
         }

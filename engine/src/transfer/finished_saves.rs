@@ -46,7 +46,7 @@ impl FinishedSave {
 
     /// Records the files' present state. Blocks on disk I/O.
     pub(super) fn with_fingerprint(mut self) -> Self {
-        self.fingerprint = self.read_fingerprint().ok();
+        self.fingerprint = fingerprint(self.paths().collect()).ok();
         self
     }
 
@@ -61,29 +61,29 @@ impl FinishedSave {
     /// Git's index, this compares metadata and reads no contents.
     pub async fn is_unchanged(self) -> bool {
         blocking(move || {
-            self.read_fingerprint()
-                .is_ok_and(|now| Some(now) == self.fingerprint)
+            fingerprint(self.paths().collect()).is_ok_and(|now| Some(now) == self.fingerprint)
         })
         .await
     }
+}
 
-    /// Hashes every path, and the metadata of all but folders. Follows no link. Blocks on disk I/O.
-    fn read_fingerprint(&self) -> io::Result<String> {
-        let (mut hash, mut level) = (XxHash3_128::new(), Vec::from_iter(self.paths()));
-        while !level.is_empty() {
-            let found = parallel::map(&level, |path| Entry::read(path));
-            for (path, entry) in std::mem::take(&mut level).iter().zip(found) {
-                let entry = entry?;
-                hash.write(path.as_os_str().as_encoded_bytes());
-                hash.write(&[0, u8::from(matches!(entry, Entry::Folder(_)))]);
-                match entry {
-                    Entry::Folder(children) => level.extend(children),
-                    Entry::Other(size_and_times) => hash.write(&size_and_times),
-                }
+/// Hashes every path at or below those in `level`, and the metadata of all but folders. Follows no
+/// link. Blocks on disk I/O.
+pub(super) fn fingerprint(mut level: Vec<PathBuf>) -> io::Result<String> {
+    let mut hash = XxHash3_128::new();
+    while !level.is_empty() {
+        let found = parallel::map(&level, |path| Entry::read(path));
+        for (path, entry) in std::mem::take(&mut level).iter().zip(found) {
+            let entry = entry?;
+            hash.write(path.as_os_str().as_encoded_bytes());
+            hash.write(&[0, u8::from(matches!(entry, Entry::Folder(_)))]);
+            match entry {
+                Entry::Folder(children) => level.extend(children),
+                Entry::Other(size_and_times) => hash.write(&size_and_times),
             }
         }
-        Ok(format!("{:032x}", hash.finish_128()))
     }
+    Ok(format!("{:032x}", hash.finish_128()))
 }
 
 /// What one path contributes to a fingerprint.

@@ -55,7 +55,7 @@ pub(super) struct Transfer {
     pub(super) saved_copy: Mutex<Option<Arc<SavedCopy>>>,
     /// Notified when a member answers a request for this transfer.
     pub(super) answered: Notify,
-    /// Notified when a chunk from the phone has been stored.
+    /// Notified when chunks from the phone or the source have been stored.
     pub(super) chunk_stored: Notify,
     /// Serialises record updates between the running job and a command that doesn't stop it.
     pub(super) updating: Mutex<()>,
@@ -75,6 +75,8 @@ pub(super) struct Live {
     pub(super) uploaded: u32,
     /// The last chunk that the source and the saved files failed to supply.
     pub(super) failed_chunk: u32,
+    /// Whether the source is being copied beside the running upload.
+    pub(super) is_copying: bool,
     pub(super) is_deleted: bool,
     /// Whether the offer came from the member that admitted this device, which could forge it.
     pub(super) is_passed_on: bool,
@@ -95,6 +97,10 @@ impl Live {
             .as_ref()
             .map(|record| record.plan)
             .unwrap_or_default()
+    }
+
+    pub(super) fn is_author_removed(&self) -> bool {
+        self.departure == Some(Departure::Removed)
     }
 
     /// Returns how many chunks the current upload, download or save has completed.
@@ -191,6 +197,7 @@ impl Transfer {
             record,
             is_record_dirty: false,
             failed_chunk: 0,
+            is_copying: false,
             is_deleted: false,
             is_passed_on: row.is_passed_on,
             departure: row.departure,
@@ -271,10 +278,19 @@ impl Transfer {
     /// If this is an incoming offer that nothing has been done with, returns the size that decides
     /// about its automatic download.
     pub(super) fn auto_fetch_bytes(&self) -> Option<u64> {
-        let (live, access) = (self.live(), &self.offer.access);
-        let is_new = live.record.is_none() && !live.held.is_own && !self.is_cut_off(&live);
-        // Limit the listing too: a sender can attach a huge one to tiny contents.
-        is_new.then(|| access.content_bytes().max(access.listing_bytes()))
+        let is_new = self.live().record.is_none();
+        (is_new && self.may_auto_fetch()).then(|| self.fetch_bytes())
+    }
+
+    pub(super) fn may_auto_fetch(&self) -> bool {
+        let live = self.live();
+        !live.held.is_own && !live.is_author_removed() && !self.group.has_ended()
+    }
+
+    /// Counts the listing too, because a sender can attach a huge one to tiny contents.
+    pub(super) fn fetch_bytes(&self) -> u64 {
+        let access = &self.offer.access;
+        access.content_bytes().max(access.listing_bytes())
     }
 
     /// Whether this is a new incoming offer that qualifies for automatic download.
@@ -304,6 +320,10 @@ impl Transfer {
         Status {
             state,
             awaited_member: awaited.and_then(|id| Some(self.group.member(id)?.name)),
+            room_held_for: match state {
+                State::Waiting(Wait::RelayFull) => self.group.room_held_for(),
+                _ => Vec::new(),
+            },
             is_own: held.is_own,
             failed_source: record.and_then(|record| record.failed_source.clone()),
             is_cancelled: live.is_cancelled || plan.is_withdrawn(),

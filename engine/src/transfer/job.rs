@@ -75,7 +75,7 @@ impl Transfer {
             && self.should_auto_fetch()
         {
             let mut record = self.record();
-            record.plan.wants_copy = true;
+            record.plan.handle_custody();
             self.cache_record(record);
         }
     }
@@ -128,9 +128,10 @@ impl Transfer {
             if self.progress() != before {
                 retries = Retries::default();
             }
-            // A download outlives its offer's expiry, because members can upload the files again.
+            // Files outlive their offer's expiry: members can upload them again, a relay counts
+            // from the upload, and this device's clock may be wrong.
             let is_download = matches!(task, Task::Fetch(_) | Task::Save) && self.message.is_some();
-            let is_expired = self.is_expired() && !is_download;
+            let is_expired = self.is_expired() && self.message.is_none();
             let mut after = |fault| retries.after(task, fault, is_expired, system_rng().next_u64());
             let outcome = match result.map_err(&mut after) {
                 Ok(()) | Err(Next::Done) => Ok(()),
@@ -170,12 +171,22 @@ impl Transfer {
 
     async fn attempt(self: &Arc<Self>, task: Task) -> Result<(), Fault> {
         match task {
-            Task::Upload => self.seek_room_after(self.upload().await).await,
+            Task::Upload => {
+                let uploaded = self.copy_beside(self.upload()).await;
+                self.seek_room_after(uploaded).await
+            }
+            Task::Copy => self.copy().await,
             Task::Withdraw => {
                 self.withdraw().await?;
                 Ok(self.notify(&self.author, FileNoticeKind::Cancelled).await?)
             }
-            Task::Fetch(_) | Task::Save => self.receive(task).await,
+            Task::Fetch(_) | Task::Save => match self.receive(task).await {
+                Err(Fault::DiskFull) if self.is_fetching_unasked(task) => {
+                    self.give_up_copy().await;
+                    Ok(())
+                }
+                outcome => outcome,
+            },
             Task::Release => {
                 // A synced commit must cover the download's outcome before the relay deletes chunks.
                 let durability = match self.confirm_download().await? {
@@ -185,6 +196,11 @@ impl Transfer {
                 Ok(self.release(durability).await?)
             }
         }
+    }
+
+    /// A history counts as asked for, because its device has asked to join.
+    pub(super) fn is_fetching_unasked(&self, task: Task) -> bool {
+        matches!(task, Task::Fetch(_)) && self.plan().0.wants_unasked_copy() && !self.is_history
     }
 
     /// Completes a save that was stopped while it moved its files to their final names, before a

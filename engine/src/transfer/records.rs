@@ -30,9 +30,6 @@ pub(super) struct Record {
     pub(super) uploaded: u32,
     /// The key of the relay that has the upload. It is recorded only if the group has several.
     pub(super) relay: Option<[u8; KEY_BYTES]>,
-    /// Whether the user has acted on the transfer since its author was removed. Only then is it
-    /// fetched from other members; a removal ends the downloads that were running.
-    pub(super) outlives_author: bool,
     /// The destination of the save in progress.
     pub(super) destination: Option<Destination>,
     /// The label in the partial folder's name. It is random, as devices may share a destination.
@@ -140,11 +137,13 @@ impl Transfer {
             let folder = destination.folder.to_string_lossy().into_owned();
             (folder, record.partial_label.clone())
         });
+        let (plan, held) = (record.plan, self.plan().1);
         let state = TransferState {
             position: self.position,
             label: self.storage.label().to_owned(),
             sealed: record.seal(&self.storage)?,
-            stage: record.plan.stage(self.plan().1),
+            stage: plan.stage(held),
+            needs_review: !held.is_kept() || plan.is_lack_of_room_reported,
             partial_save,
             finished_save: record.finished_saves.first().map(|save| save.id.clone()),
         };

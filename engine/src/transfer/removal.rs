@@ -1,7 +1,7 @@
-//! Ends the unfinished transfers from and to devices that are no longer members.
+//! Stops the unfinished transfers from and to devices that are no longer members.
 //!
-//! Complete downloads are kept. The uploads of a member that left voluntarily can still be fetched,
-//! so that a device can send its history to its replacement and then leave.
+//! Complete uploads can still be fetched, because they may be the last copies. Those of a removed
+//! device are neither downloaded nor saved at once: they wait for the user, or for the `Custodian`.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use crate::core::group::members::roster::MemberChangeKind;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, UploadState};
 use crate::group::store::Store;
-use crate::group::store::offers::{Departure, OfferRow};
+use crate::group::store::offers::OfferRow;
 
 impl Transfers {
     /// Ends the unfinished transfers that have lost their sender or all recipients. An upload that
@@ -31,7 +31,7 @@ impl Transfers {
                 outcome = outcome.and(ignore_unknown(self.end_if_removed(&row).await));
             }
         }
-        outcome
+        outcome.and(self.group.store(Store::review_former_members).await)
     }
 
     async fn end_if_removed(&self, row: &OfferRow) -> Result<(), TransferError> {
@@ -46,7 +46,7 @@ impl Transfers {
                 None => transfer.end_as_removed().await?,
             }
         }
-        Ok(())
+        transfer.stop_unasked().await
     }
 }
 
@@ -61,10 +61,10 @@ impl Group {
 }
 
 impl Transfer {
-    /// Whether the sender's upload is off limits, because the sender was removed or this device is
-    /// no longer a member.
+    /// Whether the files can't be had any more, because this device is no longer a member, or
+    /// because they are the history of a removed one.
     pub(super) fn is_cut_off(&self, live: &Live) -> bool {
-        live.departure == Some(Departure::Removed) || self.group.has_ended()
+        (self.is_history && live.is_author_removed()) || self.group.has_ended()
     }
 
     async fn is_pending_without_peer(&self) -> Result<bool, TransferError> {
@@ -73,22 +73,27 @@ impl Transfer {
             return Ok(plan.upload == UploadState::Pending && self.recipients().await?.is_empty());
         }
         let is_pending = self.is_history || !(held.is_kept() || plan.is_finished(held));
-        Ok(is_pending && self.is_ended_by_removal())
+        Ok(is_pending && self.is_cut_off(&self.live()))
     }
 
-    /// Whether the files may come neither from their sender nor from other members.
-    pub(super) fn is_ended_by_removal(&self) -> bool {
-        let live = self.live();
-        let outlives_author = live.record.as_ref().is_some_and(|one| one.outlives_author);
-        self.group.has_ended() || (self.is_cut_off(&live) && !outlives_author)
-    }
-
-    /// Notes that the user acts on the transfer, which the command's own update then stores.
-    pub(super) fn note_command(&self) {
-        let mut live = self.live();
-        if live.departure == Some(Departure::Removed) && !self.is_history {
-            live.record.get_or_insert_default().outlives_author = true;
+    /// Stops an automatic download or save of a removed member's files.
+    async fn stop_unasked(self: &Arc<Self>) -> Result<(), TransferError> {
+        let changed_plan = |transfer: &Self| {
+            let ((before, held), record) = (transfer.plan(), transfer.record());
+            let mut plan = before;
+            plan.handle_author_removed(record.is_manual_save);
+            let is_due = transfer.live().is_author_removed() && !before.is_readable(held);
+            (is_due && plan != before).then_some(plan)
+        };
+        if changed_plan(self).is_none() {
+            return Ok(());
         }
+        let _stopped = self.stop().await?;
+        self.on_disk(move |transfer| match changed_plan(transfer) {
+            Some(plan) => transfer.update(|record| record.plan = plan),
+            None => Ok(()),
+        })
+        .await
     }
 
     async fn end_as_removed(self: &Arc<Self>) -> Result<(), TransferError> {

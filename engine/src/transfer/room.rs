@@ -1,4 +1,4 @@
-//! Frees the relay's quota from uploads that wait only for members that don't answer.
+//! Frees the relay's quota from uploads that wait only for members that are off.
 //!
 //! The author releases them on those members' behalf. The relay still waits for every other
 //! recipient, and a member that returns asks for the files. See `docs/wire/files-from-members.md`.
@@ -8,14 +8,16 @@ use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::conversation::FileNoticeKind;
 use sealpost_protocol::extension::Rejection;
-use sealpost_protocol::key::SigningPublic;
+use sealpost_protocol::key::{MemberId, SigningPublic};
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
+use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::TransferId;
 
 use super::handle::Transfer;
 use super::{Group, TransferError, blocking};
-use crate::core::timing::NO_ROOM_NOTICE_INTERVAL_MS;
+use crate::core::timing::{ABSENT_AFTER_MS, NO_ROOM_NOTICE_INTERVAL_MS};
 use crate::core::transfer::{Fault, UploadState};
+use crate::group::store::Store;
 use crate::os::mutex::lock;
 
 /// The state of a group's attempts to make room.
@@ -25,6 +27,8 @@ pub(super) struct Room {
     wanted: Mutex<BTreeSet<u64>>,
     /// When this run last told the members that it needs room.
     notified_ms: Mutex<Option<u64>>,
+    /// The members for which the relay held files when it last had no room.
+    held_for: Mutex<BTreeSet<MemberId>>,
     /// The positions of the uploads that this run has found it can't supply. Held during an attempt.
     unreadable: tokio::sync::Mutex<BTreeSet<u64>>,
 }
@@ -121,15 +125,54 @@ impl Group {
         .await
     }
 
-    /// Returns the uploads for each member that doesn't answer or needs an update. It can ask
-    /// for them later.
+    /// Returns the members that have left a message on a relay unconfirmed for a minute.
+    async fn absent_members(&self) -> Result<BTreeSet<MemberId>, TransferError> {
+        let (backlogs, now_ms) = (self.engine.backlogs(None).await?, self.engine.now_ms());
+        self.store(move |store| {
+            let mut absent = BTreeSet::new();
+            for (member, backlog) in backlogs.into_iter().filter(|(_, of)| of.confirms) {
+                let oldest = backlog.elsewhere.iter().chain(&backlog.on_own_relay).min();
+                if let Some(&position) = oldest
+                    && let Some(stored_at_ms) = store.stored_at_ms(position)?
+                    && stored_at_ms.abs_diff(now_ms) >= ABSENT_AFTER_MS
+                {
+                    absent.insert(member);
+                }
+            }
+            Ok(absent)
+        })
+        .await
+    }
+
+    /// Finds out for whom a full relay holds files, and returns whether that has changed. An absent
+    /// member may lack those of other authors.
+    async fn note_room_holders(&self) -> Result<bool, TransferError> {
+        let mut members = self.absent_members().await?;
+        members.extend(self.store(Store::slow_downloaders).await?);
+        let before = std::mem::replace(&mut *lock(&self.room.held_for), members.clone());
+        Ok(before != members)
+    }
+
+    pub(super) fn room_held_for(&self) -> Vec<DeviceName> {
+        let members = lock(&self.room.held_for).clone().into_iter();
+        members
+            .filter_map(|id| Some(self.member(&id)?.name))
+            .collect()
+    }
+
+    /// Returns the uploads for each member that is off or needs an update. It can ask for them later.
     async fn releasable(&self) -> Result<Vec<(SigningPublic, TransferId)>, TransferError> {
-        let found = self.engine.actor().query(|store, device| {
+        let mut absent = self.absent_members().await?;
+        // If all are off, nobody waits for the room, and one file would only replace another.
+        if absent.len() == self.engine.members().len() {
+            absent.clear();
+        }
+        let found = self.engine.actor().query(move |store, device| {
             let mut found = Vec::new();
-            let unanswering = device.unanswering_members();
+            absent.extend(device.unanswering_members().into_keys());
             for member in device.members() {
                 let key = member.keys.signing;
-                if unanswering.contains_key(&member.id) || device.is_outdated(&key) {
+                if absent.contains(&member.id) || device.is_outdated(&key) {
                     found.extend(store.releasable_for(&key)?.into_iter().map(|id| (key, id)));
                 }
             }
@@ -146,6 +189,9 @@ impl Transfer {
             let group = &self.group;
             group.room.want(self.position);
             group.start_making_room();
+            if group.note_room_holders().await == Ok(true) {
+                self.report();
+            }
             if self.message.is_some() && group.room.take_notice(group.engine.now_ms()) {
                 // A notice that can't be stored is repeated after the interval.
                 drop(self.notify(&self.author, FileNoticeKind::NoRoom).await);

@@ -11,18 +11,19 @@ use sealpost_protocol::limit::{CAPTION_BYTES_MAX, THUMBNAIL_BYTES_MAX, TRANSFER_
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::{EntrySet, FileOffer, Thumbnail, TransferAccess, TransferSeed};
+use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout};
 
 use super::parallel::for_each_index;
 use super::reading::Sealing;
 use super::records::Record;
 use super::source::Source;
-use super::storage::{self, Storage};
+use super::storage::{self, Reserve, Storage};
 use super::{Group, Item, SMALL_BYTES_MAX, TransferError, Transfers, blocking, caller, joined};
 use crate::core::error::EngineError;
 use crate::core::group::message::AppMessageId;
 use crate::core::status::Status;
-use crate::core::transfer::{Failure, Fault, UploadState};
+use crate::core::transfer::{Failure, Fault, RESERVED_BYTES, UploadState};
 use crate::group::store::Store;
 use crate::net::timing::probe_timeout;
 use crate::os::mutex::lock;
@@ -63,8 +64,8 @@ pub struct SendOptions {
     pub is_private: bool,
     /// Whether the only item is a spool that holds [`caller::Packed`] files.
     pub(super) is_packed: bool,
-    /// Whether the files are sealed into the profile whatever their size.
-    pub(super) is_copied: bool,
+    /// Whether the files are only for this computer's phones, and so aren't uploaded.
+    pub(super) is_local: bool,
 }
 
 impl SendOptions {
@@ -76,7 +77,7 @@ impl SendOptions {
             skips_unreadable: false,
             is_private: false,
             is_packed: false,
-            is_copied: false,
+            is_local: false,
         }
     }
 
@@ -125,8 +126,9 @@ impl Transfers {
 
     /// Offers files to the group and starts their upload. Durable on return.
     ///
-    /// Large files are read where they are, and must stay unchanged until the upload ends. Small
-    /// ones, and any transfer with a spool, are first sealed into the profile.
+    /// The files are sealed into the profile first. Large ones whose upload can begin at once are
+    /// copied beside it instead, and must stay unchanged until [`Status::is_kept`](super::Status).
+    /// If that copy doesn't fit, they are read where they are.
     ///
     /// # Errors
     ///
@@ -271,9 +273,8 @@ impl Transfers {
     ) -> Result<Sent, TransferError> {
         let header = Header::new(&self.group, outgoing.id, options.reply_to, to).await?;
         let is_uploaded = header.is_uploaded;
-        // Without an upload, the send would be done while only the user's files hold the contents.
         let options = SendOptions {
-            is_copied: !is_uploaded,
+            is_local: !is_uploaded,
             ..options
         };
         self.create(header, move |group, label| async move {
@@ -315,10 +316,11 @@ impl Transfers {
             if offer.caption.len() > CAPTION_BYTES_MAX {
                 return Err(TransferError::CaptionTooLong);
             }
-            let expires_at_ms = group.expiry(access, group.limits_if(is_uploaded).await?)?;
+            let limits = group.limits_if(is_uploaded).await?;
+            let expires_at_ms = group.expiry(access, limits).await?;
             let storage = Storage::new(&group.folder, label, access);
             let (room, chunks) = (storage.clone(), access.layout().chunks());
-            blocking(move || room.check_room(chunks)).await?;
+            blocking(move || room.check_room(chunks, Reserve::Asked)).await?;
             let mut record = group.record(&seed);
             (record.plan.is_from_phone, offer.expires_at_ms) = (true, expires_at_ms);
             Ok(Prepared {
@@ -410,10 +412,19 @@ impl Group {
         }
     }
 
-    /// Checks the relay's size limit, and returns when a transfer that starts now will expire.
-    fn expiry(&self, access: &TransferAccess, limits: Option<RelayInfo>) -> Result<u64, Failure> {
-        if limits.is_some_and(|info| access.layout().sealed_bytes() > info.transfer_bytes_max) {
-            return Err(Failure::TooLarge);
+    /// Checks the relays' size limits, and returns when a transfer that starts now will expire.
+    async fn expiry(
+        &self,
+        access: &TransferAccess,
+        mut limits: Option<RelayInfo>,
+    ) -> Result<u64, Failure> {
+        let sealed_bytes = access.layout().sealed_bytes();
+        if limits.is_some_and(|info| sealed_bytes > info.transfer_bytes_max) {
+            limits = Some(
+                self.probe_for(sealed_bytes)
+                    .await
+                    .ok_or(Failure::TooLarge)?,
+            );
         }
         let life_ms = limits.map_or(TRANSFER_LIFE_MS, |info| {
             u64::from(info.transfer_lifetime_s) * 1_000
@@ -447,11 +458,8 @@ impl Group {
         };
         let sealing = Sealing::new(&seed, source)?;
         let (source, access) = (&sealing.source, sealing.sealer.access());
-        let mut offer = FileOffer::new(
-            access.clone(),
-            source.listing(),
-            self.expiry(access, limits)?,
-        );
+        let expires_at_ms = Handle::current().block_on(self.expiry(access, limits))?;
+        let mut offer = FileOffer::new(access.clone(), source.listing(), expires_at_ms);
         let (storage, mut record) = (
             Storage::new(&self.folder, label, access),
             self.record(&seed),
@@ -468,7 +476,21 @@ impl Group {
         // The source of a small transfer isn't read again unless its copy is dropped one day.
         if let Some(encoded) = source.encode() {
             storage.set_source(&encoded)?;
-            record.plan.has_source = access.content_bytes() > SMALL_BYTES_MAX && !options.is_copied;
+            let is_uploaded = record.plan.upload == UploadState::Pending && !options.is_local;
+            let reserve = Reserve::Unasked(RESERVED_BYTES);
+            let fits = || {
+                storage
+                    .check_room(access.layout().chunks(), reserve)
+                    .is_ok()
+            };
+            // While no relay answers, the caller can't wait for an upload to know that it is safe.
+            if access.content_bytes() > SMALL_BYTES_MAX
+                && is_uploaded
+                && (limits.is_some() || !fits())
+            {
+                record.plan.has_source = true;
+                record.plan.handle_custody();
+            }
         }
         if !record.plan.has_source
             && let Err(error) = self.copy(&sealing, &storage)
@@ -486,7 +508,7 @@ impl Group {
     fn copy(&self, sealing: &Sealing, storage: &Storage) -> Result<(), TransferError> {
         let access = sealing.sealer.access();
         let chunks = access.layout().chunks();
-        storage.check_room(chunks)?;
+        storage.check_room(chunks, Reserve::Asked)?;
         for_each_index(chunks, |index, chunk| -> Result<(), TransferError> {
             self.check_open()?;
             sealing.seal(index, chunk)?;

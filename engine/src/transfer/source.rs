@@ -249,6 +249,12 @@ impl Source {
         })
     }
 
+    /// Whether all files [look unchanged](Self::looks_unchanged).
+    pub(crate) fn looks_intact(&self) -> bool {
+        let mut entries = self.listing.entries().iter().enumerate();
+        entries.all(|(index, entry)| entry.size.is_none() || self.looks_unchanged(index))
+    }
+
     /// Whether the metadata of the file at `index` fits the scan. The file isn't opened.
     pub(crate) fn looks_unchanged(&self, index: usize) -> bool {
         if self.packed.is_some() {

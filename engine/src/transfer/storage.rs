@@ -55,8 +55,17 @@ const EXTENSIONS: [&str; 10] = [
 
 const NONCE_BYTES: usize = 24;
 
-/// The disk space that chunks must leave free, so that messages can still be stored.
-const RESERVED_BYTES: u64 = 64 << 20;
+/// The disk space that all chunks must leave free, so that messages can still be stored.
+const MESSAGE_RESERVE_BYTES: u64 = 64 << 20;
+
+/// How much of the disk a copy must leave free.
+#[derive(Clone, Copy)]
+pub(super) enum Reserve {
+    /// The user has asked for the copy, or can't send without it.
+    Asked,
+    /// This many bytes.
+    Unasked(u64),
+}
 
 /// Selects a counter of synced chunks: those kept in the profile, or those saved to a folder. Each
 /// counter is a file of four bytes, which can be overwritten atomically.
@@ -251,10 +260,14 @@ impl Storage {
     }
 
     /// Fails with [`TransferError::DiskFull`] unless the first `chunks` fit the profile's disk.
-    pub(super) fn check_room(&self, chunks: u32) -> Result<(), TransferError> {
+    pub(super) fn check_room(&self, chunks: u32, reserve: Reserve) -> Result<(), TransferError> {
         self.create_folder().map_err(TransferError::storage)?;
         let needed = Layout::offset(chunks).min(self.layout.sealed_bytes());
-        let bytes = needed.saturating_sub(self.chunk_bytes()) + RESERVED_BYTES;
+        let reserved = match reserve {
+            Reserve::Asked => MESSAGE_RESERVE_BYTES,
+            Reserve::Unasked(bytes) => bytes,
+        };
+        let bytes = needed.saturating_sub(self.chunk_bytes()) + reserved;
         check_room(&self.folder, bytes).map_err(TransferError::storage)
     }
 

@@ -30,7 +30,8 @@ impl Transfer {
     pub(super) async fn upload(self: &Arc<Self>) -> Result<(), Fault> {
         let is_just_sealed = lock(&self.group.just_sealed)
             .take_if(|id| *id == *self.offer.access.id())
-            .is_some();
+            .is_some()
+            || self.plan().1.kept == 0;
         let _slot = self.slot(self.origin()).await?;
         let spec = self.upload_spec().await?;
         let open = self.group.open_upload(&spec, self.started_on()).await?;
@@ -104,7 +105,11 @@ impl Transfer {
         let (mut sealing, mut spare) = (None, Vec::new());
         while !upload.is_done() {
             let sealed = OptionFuture::from(sealing.map(joined)).await.transpose()?;
-            sealing = upload.next_chunk().map(|index| {
+            let next = upload.next_chunk();
+            if let (Some(index), None) = (next, request) {
+                self.until_copied(index).await;
+            }
+            sealing = next.map(|index| {
                 let buffer = std::mem::take(&mut spare);
                 self.spawn(move |transfer| transfer.payload(first, index, buffer, is_just_sealed))
             });

@@ -3,13 +3,10 @@
 use std::path::Path;
 
 use sealpost_engine::drive::{free_bytes, is_on_same_drive};
-use sealpost_engine::transfer::{Failure, State, Status, Transfers, Wait};
+use sealpost_engine::transfer::{Failure, RESERVED_BYTES, State, Status, Transfers, Wait};
 
 use crate::error::Error;
 use crate::profile::settings::AutoSave;
-
-/// The amount of disk space that automatic saving always leaves free.
-const RESERVED_BYTES: u64 = 1 << 30;
 
 /// The number of bytes that may be written in each place, or `None` if that place is missing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

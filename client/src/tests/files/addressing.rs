@@ -3,23 +3,10 @@
 use super::*;
 
 impl Device {
-    /// The id of the other computer.
-    async fn addressee(&self) -> Value {
-        let listed = &self.app.group_json(&self.group).await["addressees"][0];
-        assert_eq!(listed["isOutdated"], false);
-        listed["id"].clone()
-    }
-
     async fn addressees_of_all(&self) -> Vec<Value> {
         let page = self.json("messages", json!({ "limit": 100 })).await;
         let messages = page["messages"].as_array().unwrap().iter();
         messages.map(|one| one["addressed"]["to"].clone()).collect()
-    }
-
-    async fn remove_other_computer(&self) {
-        let member = self.app.group(&self.group).await.members.remove(0).id;
-        self.json("remove_member_with", json!({ "member": member }))
-            .await;
     }
 }
 

@@ -3,8 +3,6 @@
 use super::*;
 use crate::profile::settings::COPY_PROGRESS;
 
-const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
-
 /// A file that was sent, and its message's position on both devices.
 struct Shared {
     source: PathBuf,
@@ -29,18 +27,12 @@ impl Scene {
         }
     }
 
-    /// As [`Self::share`], and the recipient saves it in the downloads folder.
+    /// As [`Self::share`], and the recipient saves it in the pictures folder.
     async fn share_and_save(&self, name: &str, size: usize) -> Shared {
         let shared = self.share(name, size).await;
-        let folder = self.downloads();
+        let folder = self.pictures();
         self.recipient.save_in(shared.received, &folder).await;
         shared
-    }
-
-    fn pass_days(&self, days: u64) {
-        for device in [&self.sender, &self.recipient] {
-            device.app.clock.advance(days * DAY_MS);
-        }
     }
 }
 
@@ -127,13 +119,13 @@ async fn copies_go_only_after_30_days_and_with_consent_and_stay_readable() {
 #[tokio::test(flavor = "multi_thread")]
 async fn copy_stays_unless_a_safe_file_has_the_same_bytes() {
     let scene = Scene::new().await;
-    let (anna, ben, downloads) = (&scene.sender, &scene.recipient, scene.downloads());
+    let (anna, ben, pictures) = (&scene.sender, &scene.recipient, scene.pictures());
     let changed = scene.share_and_save("changed", 2 * MIB).await;
     corrupt(&changed.source);
-    corrupt(&downloads.join("changed"));
+    corrupt(&pictures.join("changed"));
     let deleted = scene.share_and_save("deleted", 9).await;
     fs::remove_file(&deleted.source).unwrap();
-    fs::remove_file(downloads.join("deleted")).unwrap();
+    fs::remove_file(pictures.join("deleted")).unwrap();
     let temporary = scene.share(".cache/temporary", 9).await;
     let trash = || scene.data.path().join("Trash/files");
     let folders = [
@@ -243,7 +235,7 @@ async fn photo_is_served_from_its_original_without_the_location() {
     let position = ben.position(&sent.id).await;
     let received = ben.kept_bytes(position).await;
     assert_ne!(received, LOCATED_JPEG);
-    ben.save_in(position, &scene.downloads()).await;
+    ben.save_in(position, &scene.pictures()).await;
     assert_eq!(scene.transfers_on_relay(), 0);
     scene.pass_days(31);
     assert!(anna.keep_once(true).await > 0 && ben.keep_once(true).await > 0);
@@ -251,7 +243,7 @@ async fn photo_is_served_from_its_original_without_the_location() {
         .await;
 
     // The saved file goes, so the thumbnail stays and the sender is asked.
-    fs::remove_file(scene.downloads().join("a.jpg")).unwrap();
+    fs::remove_file(scene.pictures().join("a.jpg")).unwrap();
     assert!(ben.read(position, 0, 1).await.is_err());
     let message = ben.message(position).await;
     assert!(files_of(&message).thumbnail.is_some() && !files_of(&message).transfer.is_readable);
@@ -303,16 +295,16 @@ async fn only_copy_is_forwarded_and_backed_up_and_survives_deletions_and_timers(
     }
     for (name, file) in [("deleted", deleted), ("expired", expired)] {
         assert_eq!(fs::read(file.source).unwrap(), file.bytes);
-        assert_eq!(fs::read(scene.downloads().join(name)).unwrap(), file.bytes);
+        assert_eq!(fs::read(scene.pictures().join(name)).unwrap(), file.bytes);
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn pass_looks_at_each_copy_once_and_a_monthly_sweep_retries_the_rest() {
     let mut scene = Scene::new().await;
-    let (downloads, away) = (scene.downloads(), scene.data.path().join("away"));
+    let (pictures, away) = (scene.pictures(), scene.data.path().join("away"));
     let old = scene.share_and_save("old", 9).await.received;
-    fs::rename(downloads.join("old"), &away).unwrap();
+    fs::rename(pictures.join("old"), &away).unwrap();
     scene.pass_days(2);
     let new = scene.share_and_save("new", 9).await.received;
     let ben = &mut scene.recipient;
@@ -324,7 +316,7 @@ async fn pass_looks_at_each_copy_once_and_a_monthly_sweep_retries_the_rest() {
     ben.run_pass().await;
     assert!(ben.is_kept(old).await && ben.is_kept(new).await);
 
-    fs::rename(&away, downloads.join("old")).unwrap();
+    fs::rename(&away, pictures.join("old")).unwrap();
     ben.restart_after_days(33).await;
     ben.run_pass().await;
     assert!(ben.is_kept(old).await && !ben.is_kept(new).await);
@@ -387,7 +379,7 @@ async fn file_that_was_saved_only_for_opening_never_replaces_the_copy() {
     let scene = Scene::new().await;
     let (ben, position) = (&scene.recipient, scene.share("a", 9).await.received);
     let group = ben.api().client.groups.get(&ben.group).unwrap();
-    let saving = group.files.save_for_opening(position, scene.downloads());
+    let saving = group.files.save_for_opening(position, scene.pictures());
     saving.await.unwrap();
     settle().await;
     ben.saved(position).await;
@@ -424,12 +416,12 @@ async fn window_is_asked_once_a_gibibyte_could_be_freed_until_the_user_chooses()
     assert_eq!(state().await["keepOnceOffer"], (1 << 30) - 1 + copy_bytes);
 
     // Neither a script that sets up automatic saving nor a cancelled dialog is a choice.
-    let folder = json!({ "folder": scene.downloads() });
+    let folder = json!({ "folder": scene.pictures() });
     ben.json("set_auto_save", folder).await;
     ben.json("choose_auto_save", json!({ "keepOnce": true }))
         .await;
     assert!(state().await["keepOnce"].is_null());
-    ben.choose(&scene.downloads());
+    ben.choose(&scene.pictures());
     ben.json("choose_auto_save", json!({ "keepOnce": true }))
         .await;
     let state = state().await;

@@ -56,11 +56,19 @@ pub enum DeliveryIssue {
         /// When the device was last connected to its relay, in Unix ms.
         since_ms: u64,
     },
+    /// The disk has no room for a copy of files that no other device is known to keep. The issue
+    /// ends when that changes.
+    NoRoomForFiles {
+        /// The message that offers the files.
+        message: MessageId,
+        /// Whether this device has sent them.
+        is_own: bool,
+    },
 }
 
 impl DeliveryIssue {
     /// The stable names of all issues, in the order in which they are explained.
-    pub const CODES: [&str; 16] = [
+    pub const CODES: [&str; 18] = [
         "unreadable.malformed",
         "unreadable.senderOutdated",
         "unreadable.expired",
@@ -77,6 +85,8 @@ impl DeliveryIssue {
         "storeRepaired",
         "storeReset",
         "awayTooLong",
+        "noRoomForFiles.sent",
+        "noRoomForFiles.received",
     ];
 
     /// The stable name of the issue. A nested reason follows a dot, as in `sendFailed.expired`.
@@ -101,6 +111,8 @@ impl DeliveryIssue {
             Self::StoreRepaired => "storeRepaired",
             Self::StoreReset => "storeReset",
             Self::AwayTooLong { .. } => "awayTooLong",
+            Self::NoRoomForFiles { is_own: true, .. } => "noRoomForFiles.sent",
+            Self::NoRoomForFiles { is_own: false, .. } => "noRoomForFiles.received",
         }
     }
 
@@ -110,6 +122,7 @@ impl DeliveryIssue {
         match self {
             Self::HandlerGaveUp { message, .. }
             | Self::SendFailed { message, .. }
+            | Self::NoRoomForFiles { message, .. }
             | Self::IdReused { message } => Some(message),
             Self::Unreadable(_)
             | Self::Unauthorized
@@ -161,6 +174,7 @@ impl DeliveryIssue {
         detail: Option<&str>,
     ) -> Option<Self> {
         let failed = |failure| message.map(|message| Self::SendFailed { message, failure });
+        let no_room = |is_own| message.map(|message| Self::NoRoomForFiles { message, is_own });
         match code {
             "unreadable.malformed" => Some(Self::Unreadable(Unreadable::Malformed)),
             "unreadable.senderOutdated" => Some(Self::Unreadable(Unreadable::SenderOutdated)),
@@ -183,6 +197,8 @@ impl DeliveryIssue {
             "awayTooLong" => detail
                 .and_then(|since_ms| since_ms.parse().ok())
                 .map(|since_ms| Self::AwayTooLong { since_ms }),
+            "noRoomForFiles.sent" => no_room(true),
+            "noRoomForFiles.received" => no_room(false),
             _ => None,
         }
     }
@@ -284,6 +300,8 @@ mod tests {
             DeliveryIssue::StoreReset,
             DeliveryIssue::AwayTooLong { since_ms: 1 },
         ];
+        issues
+            .extend([true, false].map(|is_own| DeliveryIssue::NoRoomForFiles { message, is_own }));
         issues
             .extend(SendFailure::ALL.map(|failure| DeliveryIssue::SendFailed { message, failure }));
         issues

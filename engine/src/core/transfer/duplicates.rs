@@ -15,7 +15,7 @@ pub(crate) struct KeptCopy {
     pub(crate) stored_at_ms: u64,
     /// When the files were last saved; 0 if they never were, or if that wasn't recorded.
     pub(crate) saved_at_ms: u64,
-    /// Whether a member still waits for the offer, or for an upload that it has requested.
+    /// Whether a device still waits for the offer or the files.
     pub(crate) is_awaited: bool,
 }
 
@@ -23,14 +23,14 @@ impl KeptCopy {
     /// Whether the copy is old enough, and nothing needs it. A new save restarts the wait, because
     /// people move and delete files mostly soon after they have saved them.
     pub(crate) fn is_due(&self, now_ms: u64) -> bool {
+        let age_ms = now_ms.saturating_sub(self.stored_at_ms.max(self.saved_at_ms));
+        self.is_unneeded() && age_ms >= COPY_KEPT_MS
+    }
+
+    pub(crate) fn is_unneeded(&self) -> bool {
         let (plan, held) = (self.plan, self.held);
         let is_finished = plan.upload == UploadState::Done && plan.failure.is_none();
-        let age_ms = now_ms.saturating_sub(self.stored_at_ms.max(self.saved_at_ms));
-        held.is_kept()
-            && is_finished
-            && !plan.needs_copy(held)
-            && !self.is_awaited
-            && age_ms >= COPY_KEPT_MS
+        held.is_kept() && is_finished && !plan.needs_copy(held) && !self.is_awaited
     }
 }
 
@@ -71,12 +71,17 @@ impl CopyCursor {
         self.next
     }
 
+    /// Moves past an offer, whatever its age.
+    pub(crate) const fn pass(&mut self, position: u64) {
+        self.next = position + 1;
+    }
+
     /// Decides about the next offer, and moves past it unless the pass stops there.
     pub(crate) const fn visit(&mut self, position: u64, stored_at_ms: u64, now_ms: u64) -> Visit {
         if stored_at_ms.abs_diff(now_ms) < COPY_KEPT_MS {
             return Visit::Stop;
         }
-        self.next = position + 1;
+        self.pass(position);
         // An offer that was stored while the clock was far ahead must not hold up the others.
         if stored_at_ms > now_ms {
             Visit::Skip

@@ -9,13 +9,14 @@ use std::path::{Path, PathBuf};
 use super::DriveFolders;
 
 /// The names of folders that the system or the user empties without looking, in lower case.
-const DISPOSABLE_FOLDERS: [&str; 13] = [
+const DISPOSABLE_FOLDERS: [&str; 14] = [
     "$recycle.bin",
     ".cache",
     ".trash",
     ".trashes",
     "cache",
     "caches",
+    "downloads",
     "inetcache",
     "localcache",
     "temp",
@@ -42,7 +43,7 @@ pub(crate) struct Mount {
 pub(crate) struct Places {
     /// The profile's folder, without symlinks.
     pub(crate) profile: PathBuf,
-    /// The system's folders for temporary files and caches.
+    /// The system's folders for temporary files, caches and downloads.
     pub(crate) temporary: Vec<PathBuf>,
     /// The mounts, of which a later one hides an earlier one at the same point.
     pub(crate) mounts: Vec<Mount>,
@@ -145,6 +146,7 @@ mod tests {
             ("/home/anna/.local/share/Trash/files/a.jpg", false),
             ("/home/anna/.cache/mail/a.jpg", false),
             ("/data/.Trash-1000/files/a.jpg", false),
+            ("/home/anna/Downloads/Sealpost/a.jpg", false),
             ("/var/tmp/a.jpg", false),
             ("/scratch/deep/a.jpg", false),
             ("/media/stick/a.jpg", false),

@@ -16,6 +16,14 @@ pub(crate) struct Plan {
     pub has_source: bool,
     /// A copy is to be kept in the profile.
     pub wants_copy: bool,
+    /// Nobody has asked for that copy. It is given up if the disk's reserve wouldn't stay free.
+    pub is_unasked: bool,
+    /// When such a copy was last given up.
+    pub given_up_at_ms: Option<u64>,
+    /// A delivery issue has said that the copy doesn't fit.
+    pub is_lack_of_room_reported: bool,
+    /// The user has cancelled the download or deleted the copy, so none is made unasked.
+    pub is_declined: bool,
     /// The files are to be saved in a folder.
     pub wants_save: bool,
     /// The files have been saved at least once.
@@ -77,6 +85,8 @@ pub(crate) enum Task {
     Withdraw,
     /// Fetch chunks into the profile until it has this many.
     Fetch(u32),
+    /// Copy the source or the saved files into the profile.
+    Copy,
     /// Write the files to their destination, from local chunks first and then from the relay.
     Save,
     /// Notify the relay that this recipient no longer needs the chunks.
@@ -99,6 +109,7 @@ impl Plan {
     #[must_use]
     pub(crate) fn next_task(&self, held: Holdings) -> Option<Task> {
         let may_receive = self.failure.is_none() && !self.is_readable(held);
+        let may_read = matches!(self.failure, None | Some(Failure::Destination));
         if self.upload == UploadState::Withdrawing {
             Some(Task::Withdraw)
         } else if self.is_paused || self.awaits_phone(held) {
@@ -111,7 +122,9 @@ impl Plan {
         } else if self.wants_save && self.failure.is_none() {
             Some(Task::Save)
         } else if self.upload == UploadState::Pending {
-            matches!(self.failure, None | Some(Failure::Destination)).then_some(Task::Upload)
+            may_read.then_some(Task::Upload)
+        } else if self.wants_unasked_copy() && may_read && self.is_copyable(held) {
+            Some(Task::Copy)
         } else {
             let has_all = held.is_kept() || self.is_saved;
             (has_all && !held.is_own && !self.is_released).then_some(Task::Release)
@@ -144,6 +157,14 @@ impl Plan {
     #[must_use]
     pub(crate) const fn is_readable(&self, held: Holdings) -> bool {
         (self.has_files() && self.unreadable_chunk.is_none()) || held.is_kept()
+    }
+
+    const fn is_copyable(&self, held: Holdings) -> bool {
+        self.is_readable(held) && !held.is_kept()
+    }
+
+    pub(crate) const fn wants_unasked_copy(&self) -> bool {
+        self.wants_copy && self.is_unasked
     }
 
     pub(crate) const fn has_files(&self) -> bool {
@@ -200,7 +221,7 @@ impl Plan {
         match task {
             Task::Upload => self.upload = UploadState::Done,
             Task::Withdraw => self.upload = UploadState::Withdrawn,
-            Task::Fetch(_) => {}
+            Task::Fetch(_) | Task::Copy => {}
             Task::Save => (self.wants_save, self.is_saved) = (false, true),
             Task::Release => self.is_released = true,
         }
@@ -228,8 +249,39 @@ impl Plan {
             return Err(self.failure.unwrap_or(Failure::Cancelled));
         }
         (self.wants_save, self.is_paused, self.failure) = (true, false, None);
-        self.wants_copy |= keeps_copy;
+        if keeps_copy {
+            self.handle_custody();
+        }
         Ok(())
+    }
+
+    /// Records the user's request for a copy in the profile.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::handle_resume`].
+    pub(crate) fn handle_fetch(&mut self, held: Holdings) -> Result<(), Failure> {
+        self.handle_resume(held)?;
+        (self.wants_copy, self.is_unasked, self.is_declined) = (true, false, false);
+        Ok(())
+    }
+
+    /// Starts a copy that nobody has asked for.
+    pub(crate) const fn handle_custody(&mut self) {
+        (self.wants_copy, self.is_unasked, self.failure) = (true, true, None);
+    }
+
+    /// Gives up a copy that doesn't fit, unless the user has asked for it meanwhile.
+    pub(crate) const fn handle_no_room(&mut self, now_ms: u64) {
+        if self.is_unasked {
+            (self.wants_copy, self.given_up_at_ms) = (false, Some(now_ms));
+        }
+    }
+
+    /// Stops what nobody has asked for, because the author may now be a thief.
+    pub(crate) const fn handle_author_removed(&mut self, is_manual_save: bool) {
+        self.wants_copy &= !self.is_unasked;
+        self.wants_save &= is_manual_save;
     }
 
     /// Records that the profile's copy was removed, so that it isn't downloaded again.
@@ -259,7 +311,7 @@ impl Plan {
         }
         self.is_paused = false;
         if self.failure.take().is_some() && self.next_task(held).is_none() {
-            self.wants_copy = true;
+            (self.wants_copy, self.is_unasked) = (true, false);
         }
         Ok(())
     }
@@ -268,7 +320,8 @@ impl Plan {
     pub(crate) const fn handle_cancel_download(&mut self, held: Holdings) {
         if !held.is_own || self.is_receiving(held) {
             (self.wants_save, self.is_paused, self.failure) = (false, false, None);
-            self.wants_copy &= held.is_kept();
+            self.wants_copy &= self.is_readable(held);
+            self.is_declined |= !self.is_readable(held);
         }
     }
 

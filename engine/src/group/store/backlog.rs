@@ -61,6 +61,22 @@ impl Store {
         self.connection.rows(sql, [integer(since_ms)], read)
     }
 
+    /// The recipients that haven't reported the download of one of this device's finished uploads.
+    pub(crate) fn slow_downloaders(&self) -> Result<Vec<MemberId>, StorageFault> {
+        let sql = "SELECT DISTINCT member FROM delivery WHERE position IN (
+                       SELECT position FROM transfer WHERE stored_at_ms > ?1 AND stage = 'finished'
+                   ) AND state IN ('waiting', 'onRelay') AND downloaded_ms IS NULL";
+        let since_ms = self.time().saturating_sub(TRANSFER_LIFE_MS_MAX);
+        let members = self.connection.column(sql, [integer(since_ms)])?;
+        members.into_iter().map(member).collect()
+    }
+
+    /// When the message at `position` was stored, if it still is.
+    pub(crate) fn stored_at_ms(&self, position: u64) -> Result<Option<u64>, StorageFault> {
+        let sql = "SELECT stored_at_ms FROM message WHERE position = ?1";
+        self.connection.optional(sql, [integer(position)])
+    }
+
     /// The names of the members that this device has removed, with the manifest that the outbox
     /// holds as `sequence` or with a later one.
     pub(crate) fn removals_from(&self, sequence: u64) -> Result<Vec<String>, StorageFault> {

@@ -269,6 +269,18 @@ impl Store {
             .map(|removed| removed > 0)
     }
 
+    /// Deletes the issue that the files at `position` don't fit. Returns their message's id.
+    pub(crate) fn remove_room_issue(
+        &self,
+        position: u64,
+    ) -> Result<Option<MessageId>, StorageFault> {
+        let sql = "SELECT id FROM message WHERE position = ?1";
+        let id = self.connection.optional(sql, [integer(position)])?;
+        let sql = "DELETE FROM delivery_issue WHERE code GLOB 'noRoomForFiles.*' AND message = ?1";
+        self.connection.write(sql, [id])?;
+        Ok(id.map(MessageId::from_bytes))
+    }
+
     pub(crate) fn remove_all_issues(&self) -> Result<(), StorageFault> {
         let sql = "DELETE FROM delivery_issue";
         self.connection.write(sql, [])

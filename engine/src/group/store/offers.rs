@@ -143,6 +143,12 @@ impl Store {
             .value(sql, params![integer(position), member.as_str()])
     }
 
+    /// Whether any recipient has reported that, or `None` if the message has no recipient.
+    pub(crate) fn is_downloaded(&self, position: u64) -> Result<Option<bool>, StorageFault> {
+        let sql = "SELECT max(downloaded_ms IS NOT NULL) FROM delivery WHERE position = ?1";
+        self.connection.value(sql, [integer(position)])
+    }
+
     /// Counts the messages that look like offers, without validating their bodies.
     pub(crate) fn offer_count(&self) -> Result<u64, StorageFault> {
         let messages = self.unexpired()?;

@@ -12,7 +12,7 @@ use crate::core::status::Phase;
 use crate::db::{OpenFault, Queries, begin, encrypted, fault};
 use crate::keys::IdentityId;
 
-pub(super) const MIGRATIONS: [&str; 22] = [
+pub(super) const MIGRATIONS: [&str; 23] = [
     include_str!("schema_1.sql"),
     include_str!("schema_2.sql"),
     include_str!("schema_3.sql"),
@@ -35,6 +35,7 @@ pub(super) const MIGRATIONS: [&str; 22] = [
     include_str!("schema_20.sql"),
     include_str!("schema_21.sql"),
     include_str!("schema_22.sql"),
+    include_str!("schema_23.sql"),
 ];
 
 /// The Store Version that this program writes.

@@ -4,11 +4,14 @@
 //! without reading the offers or records of the others.
 
 use rusqlite::{Connection, params};
+use sealpost_protocol::key::{MemberId, SigningPublic};
 use sealpost_protocol::transfer::TransferId;
 
 use super::Store;
+use super::history::member;
 use super::offers::OfferRow;
 use crate::core::error::StorageFault;
+use crate::core::timing::CUSTODY_DELAY_MS;
 use crate::core::transfer::Stage;
 use crate::db::{Queries as _, fault, integer};
 
@@ -39,6 +42,8 @@ pub(crate) struct TransferState {
     pub(crate) label: String,
     pub(crate) sealed: Vec<u8>,
     pub(crate) stage: Stage,
+    /// Whether to decide again if the profile needs a copy.
+    pub(crate) needs_review: bool,
     /// The destination folder and the label of the partial folder, during a save.
     pub(crate) partial_save: Option<(String, String)>,
     /// The label of the partial folder of the last completed save, which has removed that folder.
@@ -100,6 +105,41 @@ impl Store {
              UNION ALL SELECT position FROM history_offer ORDER BY position"
         );
         self.connection.column(&sql, [])
+    }
+
+    /// Returns the idle transfers that are due for review with their authors, newest first. A time
+    /// that is too far ahead was set by a wrong clock.
+    pub(crate) fn transfers_to_review(&self) -> Result<Vec<(u64, MemberId)>, StorageFault> {
+        let sql = "SELECT position, author FROM message WHERE position IN (
+                       SELECT position FROM transfer WHERE review_at_ms <= ?1 AND stage <> 'active'
+                       UNION ALL SELECT position FROM transfer WHERE review_at_ms > ?2
+                   ) ORDER BY position DESC";
+        let times = [self.time(), self.time() + 2 * CUSTODY_DELAY_MS].map(integer);
+        let read = |(position, author)| Ok((position, member(author)?));
+        self.connection.rows(sql, times, read)
+    }
+
+    pub(crate) fn set_transfer_review(
+        &self,
+        position: u64,
+        at_ms: Option<u64>,
+    ) -> Result<(), StorageFault> {
+        let sql = "UPDATE transfer SET review_at_ms = ?2 WHERE position = ?1";
+        self.connection
+            .write(sql, params![integer(position), at_ms.map(integer)])
+    }
+
+    /// Makes the transfers of former members due for review.
+    pub(crate) fn review_former_members(&self) -> Result<(), StorageFault> {
+        let sql = "SELECT member FROM membership_removal";
+        for key in self.connection.column(sql, [])? {
+            self.connection.write(
+                "UPDATE transfer SET review_at_ms = 0 WHERE review_at_ms IS NOT 0
+                     AND ?1 = (SELECT author FROM message WHERE position = transfer.position)",
+                [SigningPublic::from_bytes(key).member_id().as_str()],
+            )?;
+        }
+        Ok(())
     }
 
     pub(crate) fn is_transfer_finished(&self, position: u64) -> Result<bool, StorageFault> {
@@ -187,9 +227,15 @@ impl Store {
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
         self.set_transfer_record(&state.label, RecordKind::State, &state.sealed)?;
         transaction.write(
-            "UPDATE transfer SET stage = ?2, fetch_bytes = NULL, fetch_until_ms = NULL
-             WHERE position = ?1 AND (stage <> ?2 OR fetch_bytes IS NOT NULL)",
-            params![integer(state.position), stage_code(state.stage)],
+            "UPDATE transfer
+             SET stage = ?2, fetch_bytes = NULL, fetch_until_ms = NULL, review_at_ms = ?3
+             WHERE position = ?1
+                 AND (stage <> ?2 OR fetch_bytes IS NOT NULL OR review_at_ms IS NOT ?3)",
+            params![
+                integer(state.position),
+                stage_code(state.stage),
+                state.needs_review.then_some(0)
+            ],
         )?;
         let sql = "DELETE FROM partial_save WHERE label = ?1 AND partial_label = ?2";
         transaction.write(sql, params![state.label, state.finished_save])?;

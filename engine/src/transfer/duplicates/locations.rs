@@ -18,7 +18,10 @@ impl Locations {
     pub(super) fn read(profile: &Path) -> io::Result<Self> {
         let (profile, mounts) = (profile.canonicalize()?, mounts::read());
         let cache = std::env::var_os("XDG_CACHE_HOME").map(PathBuf::from);
-        let temporary = cache.into_iter().chain([std::env::temp_dir()]);
+        let user = directories::UserDirs::new();
+        let downloads = user.and_then(|user| user.download_dir().map(Path::to_owned));
+        let temporary = [cache, downloads, Some(std::env::temp_dir())];
+        let temporary = temporary.into_iter().flatten();
         let temporary = temporary.filter_map(|folder| folder.canonicalize().ok());
         Ok(Self {
             knows_mounts: mounts.is_some(),

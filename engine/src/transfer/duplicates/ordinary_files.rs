@@ -14,6 +14,7 @@ use super::with_timeout;
 use crate::core::transfer::Failure;
 use crate::transfer::TransferError;
 use crate::transfer::file_name::{Naming, UniqueNames};
+use crate::transfer::finished_saves::fingerprint;
 use crate::transfer::folder::SavedFiles;
 use crate::transfer::handle::Transfer;
 use crate::transfer::reading::Sealing;
@@ -116,6 +117,16 @@ impl OrdinaryFiles {
             (rebuilt.is_ok() && !stop.is_cancelled()).then_some(stamp)
         };
         (0..access.layout().chunks()).map(compare_chunk).collect()
+    }
+
+    /// Hashes the files' metadata, which shows whether they change while they are compared.
+    pub(super) fn fingerprint(&self) -> io::Result<String> {
+        let paths: Vec<PathBuf> = match self {
+            Self::Saved(place, _) => place.paths().collect(),
+            Self::Source(sealing) => sealing.source.paths().map(Path::to_owned).collect(),
+        };
+        let targets = paths.iter().map(|path| path.canonicalize());
+        fingerprint(targets.collect::<io::Result<_>>()?)
     }
 
     fn has_last_file(&self) -> bool {

@@ -511,8 +511,11 @@ async fn a_partial_copy_is_freed_once_it_has_expired() {
     let position = b.arrival(1).await;
     b.transfers.fetch(position).await.unwrap();
     b.until(position, State::Failed(Failure::Damaged)).await;
-    assert_eq!(b.transfers.free_space().await, 0);
+    assert_eq!(b.transfers.remove_expired_parts().await, 0);
     clock.advance(TRANSFER_LIFE_MS + 3_600_000);
-    assert_eq!(b.transfers.free_space().await, 2 * CHUNK_BYTES as u64);
+    assert_eq!(
+        b.transfers.remove_expired_parts().await,
+        2 * CHUNK_BYTES as u64
+    );
     assert_eq!(b.transfers.space_used().await, 0);
 }

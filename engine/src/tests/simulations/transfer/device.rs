@@ -205,6 +205,7 @@ impl Device {
         let flow = match task {
             Task::Fetch(end) => download(end),
             Task::Save => download(chunks),
+            Task::Copy => unreachable!("these plans want no copy unasked"),
             Task::Release => {
                 require(self.has_contents(), "released before it was durable")?;
                 self.connection.requests.push_back(Request::Release);

@@ -1,0 +1,104 @@
+//! Copies a transfer into the profile from its source or its saved files.
+//!
+//! An upload follows the copy that runs beside it, so each chunk is sealed once, and the source is
+//! no longer needed long before a slow upload ends.
+
+use std::sync::Arc;
+
+use super::TransferError;
+use super::handle::Transfer;
+use super::parallel::for_each_index;
+use super::storage::Reserve;
+use crate::core::transfer::{Failure, Fault, RESERVED_BYTES};
+use crate::os::mutex::lock;
+
+/// Each batch of chunks is synced. The first is small, so that an upload can begin at once.
+const BATCH_CHUNKS_MIN: u32 = 2;
+const BATCH_CHUNKS_MAX: u32 = 32;
+
+impl Transfer {
+    /// Runs [`Task::Copy`](crate::core::transfer::Task). If the files are gone, the plan goes on
+    /// with a download.
+    pub(super) async fn copy(self: &Arc<Self>) -> Result<(), Fault> {
+        match self.copy_chunks().await.map_err(Fault::from) {
+            Err(Fault::Failed(Failure::SourceChanged | Failure::SourceMissing)) => {
+                let noted = self.on_disk(|transfer| transfer.set_files_readable(false));
+                noted.await?;
+            }
+            Err(_) => self.give_up_copy().await,
+            Ok(()) => {}
+        }
+        Ok(())
+    }
+
+    /// Runs `upload`, and beside it the copy that is still wanted. A source that can't be read is
+    /// left to the upload, which meets the same error.
+    pub(super) async fn copy_beside(
+        self: &Arc<Self>,
+        upload: impl Future<Output = Result<(), Fault>>,
+    ) -> Result<(), Fault> {
+        let (plan, held) = self.plan();
+        let is_wanted = plan.wants_unasked_copy() && !held.is_kept();
+        self.live().is_copying = is_wanted;
+        let copy = async {
+            if is_wanted && self.copy_chunks().await == Err(TransferError::DiskFull) {
+                self.give_up_copy().await;
+            }
+            self.live().is_copying = false;
+            self.chunk_stored.notify_waiters();
+        };
+        tokio::join!(copy, upload).1
+    }
+
+    /// Waits until the copy has chunk `index`, or has stopped.
+    pub(super) async fn until_copied(&self, index: u32) {
+        loop {
+            // Created before the check, so that it can't miss a chunk that is stored in between.
+            let stored = self.chunk_stored.notified();
+            let is_pending = {
+                let live = self.live();
+                live.is_copying && index >= live.held.kept
+            };
+            if !is_pending {
+                return;
+            }
+            stored.await;
+        }
+    }
+
+    /// Ends a copy that nobody has asked for. The job stores that with the outcome of its task.
+    pub(super) async fn give_up_copy(self: &Arc<Self>) {
+        self.on_disk(|transfer| {
+            let _updating = lock(&transfer.updating);
+            let mut record = transfer.record();
+            record.plan.handle_no_room(transfer.group.engine.now_ms());
+            transfer.cache_record(record);
+        })
+        .await;
+    }
+
+    async fn copy_chunks(self: &Arc<Self>) -> Result<(), TransferError> {
+        while !self.plan().1.is_kept() {
+            // Copies take turns, because together they would only slow the disk down.
+            let _turn = self.group.copying.lock().await;
+            self.on_disk(Self::copy_batch).await?;
+        }
+        Ok(())
+    }
+
+    fn copy_batch(&self) -> Result<(), TransferError> {
+        let (held, storage) = (self.plan().1, &self.storage);
+        let count = held.kept.clamp(BATCH_CHUNKS_MIN, BATCH_CHUNKS_MAX);
+        let end = held.chunks.min(held.kept + count);
+        storage.mark_incomplete()?;
+        storage.check_room(held.chunks, Reserve::Unasked(RESERVED_BYTES))?;
+        for_each_index(end - held.kept, |offset, chunk| {
+            self.read_from_files(held.kept + offset, chunk)?;
+            storage.write_chunk(held.kept + offset, chunk)
+        })?;
+        storage.keep(end)?;
+        self.live().held.kept = end;
+        self.chunk_stored.notify_waiters();
+        Ok(())
+    }
+}
