@@ -3,7 +3,7 @@
 use super::*;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn freeing_space_removes_copies_and_keeps_messages() {
+async fn deleting_copies_keeps_their_messages() {
     let mut scene = Scene::new().await;
     let files = ["one", "two"].map(|name| scene.file(name, MIB).0);
     let positions = scene.offer_each(files).await;
@@ -19,8 +19,9 @@ async fn freeing_space_removes_copies_and_keeps_messages() {
         .await
         .unwrap();
     assert_eq!(recipient.used_bytes().await >> 20, 1);
-    let space = recipient.api().free_file_space().await.unwrap();
-    assert_eq!((space.used_bytes >> 20, space.freed_bytes >> 20), (0, 1));
+    let removed = recipient.api().remove_file_copy(recipient.at(positions[1]));
+    removed.await.unwrap();
+    assert_eq!(recipient.used_bytes().await, 0);
 
     recipient.quit().await;
     scene.recipient.start().await;
@@ -32,6 +33,7 @@ async fn freeing_space_removes_copies_and_keeps_messages() {
     assert_eq!(recipient.kept_bytes(positions[0]).await.len(), MIB);
 
     scene.sender.api().free_file_space().await.unwrap();
+    fs::remove_dir_all(scene.data.path().join("sources")).unwrap();
     recipient.fetch(positions[1]).await;
     settle().await;
     let released = because(ErrorCode::FileUnavailable, "released");

@@ -177,7 +177,7 @@ async fn copy_stays_while_a_member_waits_for_it() {
     scene.sender.quit().await;
     scene.pass_days(31);
     let (anna, ben) = (&scene.sender, &scene.recipient);
-    ben.api().free_file_space().await.unwrap();
+    ben.api().remove_file_copy(ben.at(file.received)).await.unwrap();
     ben.fetch(file.received).await;
     settle().await;
     assert_eq!(ben.state(file.received).await, TransferState::Waiting);
@@ -415,15 +415,13 @@ async fn window_is_asked_once_a_gibibyte_could_be_freed_until_the_user_chooses()
     ben.run_pass().await;
     assert_eq!(state().await["keepOnceOffer"], (1 << 30) - 1 + copy_bytes);
 
-    // Neither a script that sets up automatic saving nor a cancelled dialog is a choice.
-    let folder = json!({ "folder": scene.pictures() });
-    ben.json("set_auto_save", folder).await;
-    ben.json("choose_auto_save", json!({ "keepOnce": true }))
-        .await;
-    assert!(state().await["keepOnce"].is_null());
+    // Choosing a folder for automatic saving is no choice.
     ben.choose(&scene.pictures());
-    ben.json("choose_auto_save", json!({ "keepOnce": true }))
-        .await;
+    ben.json("choose_auto_save", json!({})).await;
+    ben.run_pass().await;
+    assert!(state().await["keepOnce"].is_null());
+    assert_eq!(2 * copy_bytes, ben.used_bytes().await);
+    ben.json("set_keep_once", json!({ "on": true })).await;
     let state = state().await;
     assert!(state["keepOnce"] == true && state["keepOnceOffer"].is_null());
     ben.run_pass().await;

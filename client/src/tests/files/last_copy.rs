@@ -81,13 +81,14 @@ async fn upload_survives_a_clock_that_is_far_ahead() {
     let (path, bytes) = scene.file("plan", 2 * MIB);
     let sent = scene.sender.send(&path).await;
     settle().await;
-    let clock = Arc::clone(&scene.sender.app.clock);
-    let now_ms = clock.now_ms();
-    clock.advance(40 * DAY_MS);
+    scene.sender.app.clock.advance(40 * DAY_MS);
     settle().await;
-    clock.set(now_ms);
+    // It starts with the right time.
+    scene.sender.quit().await;
+    scene.sender.start().await;
+    scene.relay.stop().await;
     scene.relay.files_mut().bytes_max = Some(1 << 30);
-    scene.relay.restart().await;
+    scene.relay.resume().await;
     pass(RECONNECT_MAX).await;
     let position = scene.recipient.position(&sent.id).await;
     scene.recipient.fetch(position).await;

@@ -230,8 +230,8 @@ async fn album_outlasts_a_slow_connection_but_not_a_minute() {
 async fn saved_photo_is_served_to_its_phone_after_the_copy_was_dropped() {
     let home = Home::new().await;
     home.folder();
-    home.json("choose_auto_save", json!({ "keepOnce": true }))
-        .await;
+    home.json("choose_auto_save", json!({})).await;
+    home.json("set_keep_once", json!({ "on": true })).await;
     let (upload, files) = home.phone.send_whole().await;
     let at = json!({ "position": files.position });
     let status = async || home.json("file_status", at.clone()).await;
