@@ -56,6 +56,7 @@ impl Member {
 const FILE: u64 = 1;
 
 /// The relay has deleted a file of `author`. `saver` has saved it, and `asker` has dropped its copy.
+/// The author of a large file has only its source.
 struct Scene {
     relay: TestRelay,
     author: Member,
@@ -74,6 +75,9 @@ impl Scene {
         asker.transfers.fetch(asker.arrival(1).await).await.unwrap();
         until_relay_holds(&relay, 0).await;
         asker.transfers.remove_copy(FILE).await.unwrap();
+        if chunks > 25 {
+            author.transfers.remove_copy(FILE).await.unwrap();
+        }
         Self {
             relay,
             author,

@@ -76,9 +76,10 @@ async fn an_upload_stays_on_the_relay_only_for_the_remaining_members() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_removed_members_partial_download_is_discarded_and_a_complete_one_stays() {
+async fn a_removed_members_complete_uploads_can_be_saved_but_not_its_unfinished_ones() {
     let (relay, [a, b]) = members().await;
-    a.upload(&content(3)).await;
+    let contents = content(3);
+    a.upload(&contents).await;
     let stored = chunk_file(&relay_folder(&relay));
     let intact = edit(&stored, |bytes| bytes[2 * CHUNK_BYTES] ^= 1);
     let partial = b.arrival(1).await;
@@ -89,11 +90,14 @@ async fn a_removed_members_partial_download_is_discarded_and_a_complete_one_stay
     let complete = b.arrival(2).await;
     b.transfers.fetch(complete).await.unwrap();
     b.until(complete, State::Done).await;
+    a.offer_only().await;
+    let unfinished = b.arrival(3).await;
+    b.transfers.fetch(unfinished).await.unwrap();
 
     b.remove(&a).await;
-    assert!(entries(&b.path("out")).is_empty());
+    b.until(unfinished, State::Failed(Failure::Removed)).await;
     b.transfers.resume(partial).await.unwrap();
-    b.until_failed(partial).await;
+    b.assert_saved(partial, &contents).await;
     b.save(complete).await;
     b.assert_saved(complete, b"hello").await;
 }

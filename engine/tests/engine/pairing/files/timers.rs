@@ -35,5 +35,6 @@ async fn a_timer_waits_a_week_at_most_and_starts_when_the_files_can_no_longer_co
     b.until_timer_runs(cancelled).await;
 
     b.remove(&a).await;
+    b.transfers.fetch(endless).await.unwrap();
     b.until_timer_runs(endless).await;
 }
