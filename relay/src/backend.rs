@@ -26,6 +26,7 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use self::admission::Submission;
+use crate::expiry::{RelayClock, TimelineStore};
 use crate::files::{Files, Transfers};
 use crate::mailbox::{
     Claimed, DirectionHead, MailboxAccess, MailboxSums, Making, Page, PageIndex, Stored,
@@ -45,6 +46,8 @@ pub(crate) struct Backend {
     pub(crate) wormholes: Arc<dyn WormholeStore>,
     pub(crate) transfers: Arc<dyn Transfers>,
     pub(crate) files: Arc<Files>,
+    pub(crate) clock: Arc<RelayClock>,
+    pub(crate) timeline: Arc<dyn TimelineStore>,
     pub(crate) metrics: Arc<StoreMetrics>,
     /// Cancelled when the store can never write again.
     pub(crate) ended: CancellationToken,
@@ -84,7 +87,7 @@ pub(crate) trait Inboxes: Send + Sync {
 
     fn sums(&self) -> Sums;
 
-    /// Returns an estimate of when the next blob expires, in Unix milliseconds.
+    /// Returns an estimate of when the next blob expires, in relay time.
     fn first_expiry_ms(&self) -> Option<u64>;
 
     /// Returns which storage limits are reached. This may block while it reads the free disk space.
@@ -205,7 +208,8 @@ pub(crate) trait Links: Send + Sync {
     async fn is_expired(&self, mailbox: MailboxId, now_ms: u64)
     -> Result<Option<bool>, StoreError>;
 
-    async fn expire(&self, now_ms: u64);
+    /// Deletes the mailboxes that expire at `due_ms` or before.
+    async fn expire(&self, now_ms: u64, due_ms: u64);
 
     /// Returns the storage totals of all link mailboxes, and this process's number of watches.
     fn stats(&self) -> (MailboxSums, u64);

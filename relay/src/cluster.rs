@@ -18,6 +18,7 @@ mod notifier;
 mod operator;
 mod registrations;
 mod schema;
+mod timeline;
 mod tls;
 mod totals;
 mod transaction;
@@ -41,6 +42,7 @@ use self::transfers::{ChunkStorage, ClusterTransfers};
 use self::wormholes::ClusterWormholes;
 use crate::backend::Backend;
 use crate::config::{ClusterConfig, Config, Options};
+use crate::expiry::RelayClock;
 use crate::files::Files;
 use crate::os::clock::Clock;
 use crate::start_error::StartError;
@@ -113,7 +115,10 @@ impl Cluster {
         let database = self.database;
         database.join(key).await?;
         let registrations = ClusterRegistrations::load(&database, config, options.access).await?;
-        let files = Files::new(options.files, clock);
+        let (clock, life_ms) = (RelayClock::new(clock), config.life_ms);
+        let resuming = clock.resume(&database, move |sql| timeline::latest_ms(sql, life_ms));
+        resuming.await?;
+        let files = Files::new(options.files, Arc::clone(&clock));
         Ok(Backend {
             inboxes: ClusterInboxes::start(&database, config, &registrations, self.closing),
             registrations,
@@ -121,6 +126,8 @@ impl Cluster {
             wormholes: ClusterWormholes::new(&database, config),
             transfers: ClusterTransfers::new(&database, self.chunks, Arc::clone(&files)),
             files,
+            clock,
+            timeline: Arc::new(Arc::clone(&database)),
             metrics: Arc::clone(&database.metrics),
             // This is never cancelled, because an unavailable database may always recover.
             ended: CancellationToken::new(),

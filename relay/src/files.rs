@@ -26,8 +26,8 @@ pub(crate) use self::chunk_store::{ChunkFolder, ChunkStore};
 pub(crate) use self::ledger::UploadRequest;
 pub(crate) use self::local::LocalTransfers;
 use crate::config::FilesConfig;
+use crate::expiry::RelayClock;
 use crate::limits::occupancy::Occupancy;
-use crate::os::clock::Clock;
 use crate::os::lock;
 
 /// Stores the metadata records and the chunks of all file transfers.
@@ -119,7 +119,7 @@ pub(crate) struct Files {
     pub(crate) config: FilesConfig,
     /// Everything but the usage, which the back end tracks.
     counters: Mutex<FileStats>,
-    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) clock: Arc<RelayClock>,
     /// The uploads that this process is receiving, so that a peer can tell a slow one from a dead
     /// one. An upload that stops making progress times out, which removes it from here.
     pub(crate) uploads: Occupancy<TransferId>,
@@ -127,7 +127,7 @@ pub(crate) struct Files {
 }
 
 impl Files {
-    pub(crate) fn new(config: FilesConfig, clock: Arc<dyn Clock>) -> Arc<Self> {
+    pub(crate) fn new(config: FilesConfig, clock: Arc<RelayClock>) -> Arc<Self> {
         Arc::new(Self {
             config,
             counters: Mutex::default(),
@@ -135,6 +135,11 @@ impl Files {
             uploads: Occupancy::unlimited(),
             buffers: Buffers::new(),
         })
+    }
+
+    /// Returns the latest expiry of the transfers that are to be deleted.
+    pub(crate) fn due_ms(&self) -> u64 {
+        self.clock.due_ms(self.config.life_ms)
     }
 
     /// Waits for a buffer of `length` bytes, which the caller must overwrite.

@@ -21,6 +21,7 @@
 //! A message enters through `endpoints::native`, is checked by `backend::admission` against `limits`, and is
 //! committed by [`store`]. File transfers are in `files`. Phones use `endpoints::web` and
 //! `endpoints::link`, under the rules in [`mailbox`]. [`cluster`] runs relays on PostgreSQL.
+//! Whatever expires takes its time from `expiry`.
 
 #[macro_use(redacted_debug)]
 extern crate sealpost_protocol;
@@ -29,6 +30,7 @@ mod backend;
 pub mod cluster;
 mod config;
 mod endpoints;
+mod expiry;
 mod files;
 pub mod key_file;
 mod limits;
@@ -60,7 +62,7 @@ pub use limits::{
     BLOB_OVERHEAD_BYTES, InboxUsage, MailboxLimits, PushRate, Rate, SessionLimits, StoreLimits,
     WebLimits, WormholeLimits, WormholeRates, WormholeTimes,
 };
-pub use os::clock::{Clock, SystemClock};
+pub use os::clock::{Clock, SystemClock, Uptime};
 pub use os::interfaces::{OwnAddress, own_addresses, reachable_addresses};
 pub use os::text_file;
 pub use relay::announcer::AnnounceError;

@@ -164,9 +164,9 @@ pub struct DirectionHead {
     pub count: u32,
     /// The lowest stored sequence.
     pub oldest: Option<u64>,
-    /// When the claim came that made this mailbox, in Unix milliseconds.
+    /// When the claim came that made this mailbox, in milliseconds of the relay's own time.
     pub created_ms: u64,
-    /// When the mailbox expires if nothing more happens, in Unix seconds.
+    /// When the mailbox expires if nothing more happens, in seconds of the relay's own time.
     pub expires_s: u64,
 }
 
@@ -177,7 +177,7 @@ pub struct Claimed {
     pub is_new: bool,
     /// When the claim came that made it, in Unix milliseconds.
     pub created_ms: u64,
-    /// When it expires if nothing more happens, in Unix seconds.
+    /// When it expires if nothing more happens, in seconds of the relay's own time.
     pub expires_s: u64,
 }
 

@@ -31,6 +31,7 @@ use crate::endpoints::mailboxes::Mailboxes;
 use crate::endpoints::native::NativeEndpoint;
 use crate::endpoints::web::{OpenEndpoint, PhoneFiles, WebPort};
 use crate::endpoints::wormhole::Wormholes;
+use crate::expiry::{RelayClock, TimelineStore};
 use crate::files::FileStats;
 use crate::limits::InboxUsage;
 use crate::metrics::WebMetrics;
@@ -54,7 +55,10 @@ pub struct Relay {
     announcer: Mutex<Option<Announcer>>,
     listen_receive: SocketAddr,
     web_metrics: Arc<WebMetrics>,
-    clock: Arc<dyn Clock>,
+    clock: Arc<RelayClock>,
+    timeline: Arc<dyn TimelineStore>,
+    /// How long a blob is kept.
+    life_ms: u64,
     stop: CancellationToken,
     /// Cancelled when the store has permanently stopped accepting writes.
     ended: CancellationToken,
@@ -127,9 +131,9 @@ impl Relay {
         let starting = async {
             let setup = Setup::open(config, options)?;
             let (config, options) = (&setup.config, &setup.options);
-            let backend = local::open(config, options, Arc::clone(&clock)).await?;
+            let backend = local::open(config, options, clock).await?;
             let store_path = Some(config.store_path.clone());
-            Ok(Self::serve(setup, key, clock, backend, store_path))
+            Ok(Self::serve(setup, key, backend, store_path))
         };
         starting
             .await
@@ -153,9 +157,9 @@ impl Relay {
         let starting = async {
             let setup = Setup::open(config, options)?;
             let (config, options) = (&setup.config, &setup.options);
-            let joining = cluster.into_backend(config, options, key.public(), Arc::clone(&clock));
+            let joining = cluster.into_backend(config, options, key.public(), clock);
             let backend = joining.await?;
-            Ok(Self::serve(setup, key, clock, backend, None))
+            Ok(Self::serve(setup, key, backend, None))
         };
         starting
             .await
@@ -379,13 +383,14 @@ impl Relay {
         let stats = self.store.sums();
         let (mailboxes, watches) = self.mailboxes.stats();
         let (wormholes, wormhole_openings) = self.wormholes.stats();
+        let first_expiry_ms = self.store.first_expiry_ms();
         Numbers {
             connections: self.endpoint.connections(),
             receive_sessions: self.endpoint.receive_sessions(),
             blobs: stats.blobs,
             bytes: stats.bytes,
             inboxes: stats.inboxes,
-            first_expiry_ms: self.store.first_expiry_ms(),
+            first_expiry_ms: first_expiry_ms.map(|at_ms| self.clock.on_wall(at_ms, self.life_ms)),
             web_connections: self.web_metrics.open(),
             mailboxes: mailboxes.mailboxes,
             mailbox_envelopes: mailboxes.envelopes,
@@ -463,6 +468,7 @@ impl Relay {
             let _ = task.await;
         }
         self.endpoint.access().save_seen().await;
+        self.clock.stop(self.timeline.as_ref()).await;
         if let Err(error) = self.store.close().await {
             tracing::error!(%error, "the store did not close cleanly");
         }

@@ -8,6 +8,9 @@ use sealpost_engine::clock::{Clock as _, SystemClock};
 /// A wall clock for engines and relays. One instance can serve both.
 ///
 /// All times are Unix milliseconds. Socket timeouts use tokio's timer and are not affected.
+///
+/// For a relay, moving it forward is time that passes, even while the relay is stopped. To make a
+/// relay's clock jump, use [`TestRelay::set_clock_error`](crate::TestRelay::set_clock_error).
 #[derive(Debug)]
 pub struct TestClock {
     mode: Mode,
@@ -81,5 +84,10 @@ impl sealpost_relay::Clock for TestClock {
 
     fn is_set(&self) -> bool {
         self.mode != Mode::Unset
+    }
+
+    fn uptime(&self) -> sealpost_relay::Uptime {
+        let ms = Self::now_ms(self);
+        sealpost_relay::Uptime { origin: 0, ms }
     }
 }

@@ -5,6 +5,7 @@
 //! | a relay in this process | [`TestRelay`] |
 //! | engines in this process, pairing them, and waiting for a quiet group | [`devices`] |
 //! | a wall clock that the test moves | [`TestClock`] |
+//! | a relay whose clock is wrong | [`TestRelay::set_clock_error`] |
 //! | to wait until profiles can do nothing more | [`settle`] |
 //! | to wait for anything else | [`wait`] |
 //! | everything that is logged | [`CapturedLog`] |

@@ -1,9 +1,11 @@
 //! A real relay in the test's process, on loopback.
 
+mod clock;
 mod cluster;
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering::SeqCst;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
@@ -20,6 +22,7 @@ use sealpost_relay::{
 };
 use tempfile::TempDir;
 
+use self::clock::{Faults, FaultyClock};
 use self::cluster::Proxy;
 use crate::wait::TIMEOUT;
 
@@ -70,6 +73,7 @@ pub struct TestRelayBuilder {
     options: Options,
     key: NoiseSecret,
     clock: Arc<dyn Clock>,
+    faults: Arc<Faults>,
     directory: Arc<TempDir>,
 }
 
@@ -98,7 +102,7 @@ impl TestRelayBuilder {
         Self { key, ..self }
     }
 
-    /// Sets the relay's wall clock.
+    /// Sets the true time. [`TestRelay::set_clock_error`] makes the relay's clock differ from it.
     pub fn clock(self, clock: Arc<impl Clock>) -> Self {
         Self { clock, ..self }
     }
@@ -141,12 +145,19 @@ impl TestRelayBuilder {
         }
     }
 
+    fn faulty_clock(&self) -> Arc<dyn Clock> {
+        Arc::new(FaultyClock(
+            Arc::clone(&self.clock),
+            Arc::clone(&self.faults),
+        ))
+    }
+
     async fn start_relay(&self) -> Result<Running, StartError> {
         let (relays, proxy) = match cluster::config_of(&self.config.store_path) {
             Some(cluster) => cluster::start(self, &cluster).await?,
             None => {
                 let (config, options) = (self.config.clone(), self.options.clone());
-                let (key, clock) = (self.key.clone(), Arc::clone(&self.clock));
+                let (key, clock) = (self.key.clone(), self.faulty_clock());
                 (
                     vec![Relay::start_with(config, options, key, clock).await?],
                     None,
@@ -201,6 +212,7 @@ impl TestRelay {
             options,
             key: NoiseSecret::generate(&mut system_rng()),
             clock: Arc::new(SystemClock),
+            faults: Arc::default(),
             directory: Arc::new(directory),
         }
     }
@@ -246,6 +258,25 @@ impl TestRelay {
             transit: None,
         };
         self.start_on(free).await;
+    }
+
+    /// Makes the relay's wall clock show the true time plus `error_ms` from now on, also after a
+    /// restart. No time passes. 0 corrects it.
+    pub fn set_clock_error(&self, error_ms: i64) {
+        self.setup.faults.error_ms.store(error_ms, SeqCst);
+    }
+
+    /// Stops the relay if it runs, and starts it on its previous ports with a [clock
+    /// error](Self::set_clock_error). Unlike after [`Self::resume`], it has only that clock to tell
+    /// how long it was off, like a new process.
+    pub async fn reboot_with_clock_error(&mut self, error_ms: i64) {
+        self.observer.take();
+        if self.running.is_some() {
+            self.stop().await;
+        }
+        self.setup.faults.reboots.fetch_add(1, SeqCst);
+        self.set_clock_error(error_ms);
+        self.resume().await;
     }
 
     async fn start_on(&mut self, ports: Ports) {

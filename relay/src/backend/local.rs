@@ -3,6 +3,7 @@
 mod inboxes;
 mod links;
 mod registrations;
+mod timeline;
 
 use std::sync::Arc;
 
@@ -12,6 +13,7 @@ use self::registrations::LocalRegistrations;
 use super::Backend;
 use crate::backend::admission::Admission;
 use crate::config::{Config, Options};
+use crate::expiry::RelayClock;
 use crate::files::{Files, LocalTransfers};
 use crate::os::clock::Clock;
 use crate::store::{SqliteStore, StoreOpenError, StoreSettings, WriterPace};
@@ -34,13 +36,23 @@ pub(crate) async fn open(
     let admission = Arc::new(Admission::new(inboxes, config.store, rate));
     let registrations =
         LocalRegistrations::load(Arc::clone(&store), Arc::clone(&admission), options.access);
-    let files = Files::new(options.files, clock);
+    let registrations = Arc::new(registrations.await?);
+    let clock = RelayClock::new(clock);
+    let files = Files::new(options.files, Arc::clone(&clock));
+    let transfers = LocalTransfers::open(config, Arc::clone(&files)).await;
+    let (life_ms, active_ms) = (config.life_ms, transfers.latest_activity_ms());
+    let resuming = clock.resume(store.as_ref(), move |sql| {
+        Ok(timeline::latest_blob_ms(sql, life_ms)?.max(active_ms))
+    });
+    resuming.await?;
     Ok(Backend {
-        registrations: Arc::new(registrations.await?),
+        registrations,
         inboxes: Arc::new(LocalInboxes::new(Arc::clone(&store), admission)),
         links: Arc::new(LocalLinks(Arc::clone(&store))),
-        transfers: Arc::new(LocalTransfers::open(config, Arc::clone(&files)).await),
+        transfers: Arc::new(transfers),
         files,
+        clock,
+        timeline: Arc::<SqliteStore>::clone(&store),
         metrics: store.metrics(),
         ended: store.ended(),
         wormholes: Arc::new(store),

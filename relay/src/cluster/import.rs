@@ -196,6 +196,8 @@ fn copy_rows(
     let is_private: bool = sql.value("SELECT is_private FROM access", &[])?;
     let statement = "UPDATE access SET is_private = ?1, generation = generation + 1";
     target.run(statement, values![is_private])?;
+    let timeline: Option<Vec<u8>> = sql.value("SELECT state FROM timeline", &[])?;
+    target.run("UPDATE timeline SET state = ?1", values![timeline])?;
     let ids_reserved: i64 = sql.value("SELECT ids_reserved FROM meta", &[])?;
     let statement = "SELECT setval('blob_ids', greatest(nextval('blob_ids'), ?1))";
     target.run(statement, values![ids_reserved])?;

@@ -285,8 +285,8 @@ impl Links for ClusterLinks {
         Ok(rows.first().and_then(|row| row.try_get(0).ok()))
     }
 
-    async fn expire(&self, now_ms: u64) {
-        let _ = self.remove_expired(now_ms).await;
+    async fn expire(&self, now_ms: u64, due_ms: u64) {
+        let _ = self.remove_expired(due_ms).await;
         let statement = "DELETE FROM erased_mailboxes WHERE erased_ms < ?1";
         let before_ms = now_ms.saturating_sub(ERASED_KEPT_MS);
         let _ = self

@@ -11,7 +11,7 @@ use crate::store::database_error::{DatabaseError, HiddenTables};
 use crate::store::sql::{Result, Sql as _, values};
 
 /// The SQL that leads to each version, the oldest first.
-const STEPS: [&str; 1] = [include_str!("schema/1.sql")];
+const STEPS: [&str; 2] = [include_str!("schema/1.sql"), include_str!("schema/2.sql")];
 
 /// The version that this release reads and writes.
 const VERSION: u32 = STEPS.len() as u32;

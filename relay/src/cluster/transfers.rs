@@ -142,8 +142,10 @@ impl ClusterTransfers {
     }
 
     async fn expire_all(&self) -> Result<(), Rejection> {
-        for id in self.change(|records| Ok(records.due()?)).await? {
-            let was_live = self.change(move |records| Ok(records.expire(id)?)).await?;
+        let due_ms = self.files.due_ms();
+        for id in self.change(move |records| Ok(records.due(due_ms)?)).await? {
+            let expiring = self.change(move |records| Ok(records.expire(id, due_ms)?));
+            let was_live = expiring.await?;
             self.files.counters().expired += u64::from(was_live);
         }
         let _collecting = self.collecting.lock().await;

@@ -194,8 +194,9 @@ mod tests {
             store_path: folder.path().join("inbox.db"),
             ..Config::default()
         };
-        let (options, clock) = (Options::default(), || Arc::new(SystemClock));
-        let backend = local::open(&config, &options, clock()).await.unwrap();
+        let (options, clock) = (Options::default(), Arc::new(SystemClock));
+        let backend = local::open(&config, &options, clock).await.unwrap();
+        let clock = || Arc::clone(&backend.clock);
         let key = NoiseSecret::from_bytes([1; 32]);
         let metrics = Source {
             transit: Arc::default(),

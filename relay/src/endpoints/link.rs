@@ -8,7 +8,7 @@ mod page_body;
 mod route;
 mod watch;
 
-pub(crate) use answer::{EXPOSED, Problem, empty, json};
+pub(crate) use answer::{EXPOSED, Problem, convert_expiry, empty, json};
 use axum::RequestPartsExt as _;
 use axum::body::Body;
 use axum::extract::ws::WebSocketUpgrade;

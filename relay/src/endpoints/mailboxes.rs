@@ -6,15 +6,16 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use sealpost_protocol::limit::LINK_MAILBOX_LIFE_MS;
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
 use tokio::sync::Semaphore;
 
 use crate::backend::{Links, Place};
+use crate::expiry::RelayClock;
 use crate::limits::{MailboxLimits, charged_bytes};
 use crate::mailbox::{
     Claimed, DirectionHead, MailboxAccess, MailboxSums, Making, Page, PageIndex, Refusal, Stored,
 };
-use crate::os::clock::Clock;
 use crate::store::{MailboxError, MailboxStore, MailboxWatch, StoreError, WatchRefusal};
 
 /// Bytes of all Envelopes that are queued for a commit. A request that would go over it waits.
@@ -24,13 +25,17 @@ const BYTES_IN_PROGRESS_MAX: usize = 32 * 1_024 * 1_024;
 #[derive(Clone)]
 pub struct Mailboxes {
     store: Arc<dyn Links>,
-    clock: Arc<dyn Clock>,
+    clock: Arc<RelayClock>,
     limits: MailboxLimits,
     room: Arc<Semaphore>,
 }
 
 impl Mailboxes {
-    pub(crate) fn new(store: Arc<dyn Links>, clock: Arc<dyn Clock>, limits: MailboxLimits) -> Self {
+    pub(crate) fn new(
+        store: Arc<dyn Links>,
+        clock: Arc<RelayClock>,
+        limits: MailboxLimits,
+    ) -> Self {
         Self {
             store,
             clock,
@@ -250,7 +255,14 @@ impl Mailboxes {
 
     /// Removes the mailboxes whose time is over.
     pub(crate) async fn expire(&self) {
-        self.store.expire(self.clock.now_ms()).await;
+        let due_ms = self.clock.due_ms(LINK_MAILBOX_LIFE_MS);
+        self.store.expire(self.clock.now_ms(), due_ms).await;
+    }
+
+    /// Converts a mailbox's expiry from relay time to Unix time, both in seconds.
+    pub(crate) fn expiry_on_wall_s(&self, expires_s: u64) -> u64 {
+        let expires_ms = expires_s.saturating_mul(1_000);
+        (self.clock.on_wall(expires_ms, LINK_MAILBOX_LIFE_MS)).div_ceil(1_000)
     }
 
     /// Ends every watch, because the relay stops.

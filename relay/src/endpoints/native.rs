@@ -40,11 +40,11 @@ use self::slots::{Slot, Slots};
 use self::socket::Socket;
 use crate::backend::{Backend, Inboxes};
 use crate::endpoints::listener::Acceptor;
+use crate::expiry::RelayClock;
 use crate::files::{FileStats, Files, Transfers};
 use crate::limits::occupancy::Occupancy;
 use crate::limits::{STRANGER_SESSIONS_MAX, SessionLimits};
 use crate::metrics::{EndpointMetrics, PortMetrics};
-use crate::os::clock::Clock;
 
 /// The limit on the total size of pushes that await a commit. A session that would exceed it stops
 /// reading from its socket until memory is released.
@@ -57,7 +57,7 @@ const CANCEL_GRACE: Duration = Duration::from_secs(2);
 pub(crate) struct NativeEndpoint {
     key: NoiseSecret,
     inboxes: Arc<dyn Inboxes>,
-    clock: Arc<dyn Clock>,
+    clock: Arc<RelayClock>,
     limits: SessionLimits,
     access: Arc<Access>,
     files: Arc<Files>,
@@ -101,7 +101,7 @@ impl NativeEndpoint {
     pub(crate) fn new(
         key: NoiseSecret,
         backend: &Backend,
-        clock: Arc<dyn Clock>,
+        clock: Arc<RelayClock>,
         limits: SessionLimits,
     ) -> Arc<Self> {
         let stop = CancellationToken::new;

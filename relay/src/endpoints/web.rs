@@ -66,10 +66,10 @@ use super::wormhole::{self, Wormholes};
 use crate::config::{Claims, TransitConfig, WebConfig};
 use crate::endpoints::listener::{Acceptor, listen, local_port};
 use crate::endpoints::mailboxes::Mailboxes;
+use crate::expiry::RelayClock;
 use crate::limits::occupancy::{Occupancy, Occupant};
 use crate::limits::{AddressKey, WebLimits};
 use crate::metrics::WebMetrics;
-use crate::os::clock::Clock;
 use crate::start_error::{Port, StartError};
 
 /// Bytes of a request's header block.
@@ -88,7 +88,7 @@ const SWEEP_INTERVAL: std::time::Duration = std::time::Duration::from_secs(60);
 pub(crate) struct WebEndpoint {
     mailboxes: Mailboxes,
     wormholes: Wormholes,
-    clock: Arc<dyn Clock>,
+    clock: Arc<RelayClock>,
     config: WebConfig,
     serves_links: bool,
     files: Option<Arc<dyn PhoneFiles>>,
@@ -178,7 +178,7 @@ impl OpenEndpoint {
         port: WebPort,
         (mailboxes, wormholes): (Mailboxes, Wormholes),
         native: Option<Arc<NativeEndpoint>>,
-        clock: Arc<dyn Clock>,
+        clock: Arc<RelayClock>,
         metrics: Arc<WebMetrics>,
     ) -> Self {
         let rates = port.config.wormhole.as_ref().map(|wormhole| wormhole.rates);
@@ -461,6 +461,9 @@ impl WebEndpoint {
                 self.addresses.fail(asked.address, asked.at_ms);
             }
             problem.answer()
+        });
+        link::convert_expiry(answer.headers_mut(), |at| {
+            self.mailboxes.expiry_on_wall_s(at)
         });
         self.metrics.answer(answer.status());
         // After a move, a browser would hang for minutes on its idle connections to the old address.

@@ -21,7 +21,7 @@ use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 use self::session::{Caller, Session};
 use super::web::{Asked, REAL_IP, WebEndpoint};
 use crate::config::WormholeConfig;
-use crate::os::clock::Clock;
+use crate::expiry::RelayClock;
 use crate::store::{WormholeStore, WormholeSums};
 use crate::wormhole::{Address, Rules};
 
@@ -47,7 +47,7 @@ const REAL_PORT: HeaderName = HeaderName::from_static("x-real-port");
 #[derive(Clone)]
 pub(crate) struct Wormholes {
     store: Arc<dyn WormholeStore>,
-    clock: Arc<dyn Clock>,
+    clock: Arc<RelayClock>,
     /// The port of the transit relay, which every welcome names.
     transit_port: Option<u16>,
 }
@@ -55,7 +55,7 @@ pub(crate) struct Wormholes {
 impl Wormholes {
     pub(crate) fn new(
         store: Arc<dyn WormholeStore>,
-        clock: Arc<dyn Clock>,
+        clock: Arc<RelayClock>,
         transit_port: Option<u16>,
     ) -> Self {
         Self {
@@ -76,7 +76,8 @@ impl Wormholes {
         loop {
             // Without a clock everything would look old, or nothing.
             while self.clock.is_set() {
-                let now_ms = self.clock.now_ms();
+                let life_ms = rules.life_ms - self.clock.gaps_within(rules.life_ms);
+                let (rules, now_ms) = (Rules { life_ms, ..rules }, self.clock.now_ms());
                 let moments = (*started_ms.get_or_insert(now_ms), now_ms);
                 match self.store.prune(rules, moments).await {
                     Ok(true) => {}
@@ -154,7 +155,7 @@ async fn connect(
     let transit_port = wormholes.transit_port.or_else(|| endpoint.transit_port());
     let welcome = config
         .welcome
-        .text(Some(address), transit_port, endpoint.now_ms());
+        .text(Some(address), transit_port, wormholes.clock.wall_ms());
     asked.deadline.watch();
     let served = endpoint.count_watch();
     let upgrade = upgrade

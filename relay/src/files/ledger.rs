@@ -182,10 +182,14 @@ impl Ledger {
     }
 
     /// Returns the transfers that have expired or whose upload was abandoned.
-    pub(super) fn due(&self, now_ms: u64) -> Vec<TransferId> {
+    pub(super) fn due(&self, now_ms: u64, due_ms: u64) -> Vec<TransferId> {
         let records = self.records.iter();
-        let due = records.filter(|(_, record)| record.is_due(now_ms));
+        let due = records.filter(|(_, record)| record.is_due_by(now_ms, due_ms));
         due.map(|(id, _)| *id).collect()
+    }
+
+    pub(super) fn latest_activity_ms(&self) -> Option<u64> {
+        self.records.values().map(|one| one.active_at_ms).max()
     }
 
     /// Returns the ended transfers that exceed [`TOMBSTONES_MAX`], picking those closest to expiry.

@@ -149,6 +149,11 @@ impl LocalTransfers {
             .sum()
     }
 
+    /// Returns when a transfer was last created or committed a chunk.
+    pub(crate) fn latest_activity_ms(&self) -> Option<u64> {
+        self.ledger().latest_activity_ms()
+    }
+
     pub(super) fn ledger(&self) -> MutexGuard<'_, Ledger> {
         lock(&self.ledger)
     }
@@ -190,7 +195,8 @@ impl Transfers for Arc<LocalTransfers> {
     }
 
     async fn expire(&self) {
-        let due = self.ledger().due(self.files.clock.now_ms());
+        let (now_ms, due_ms) = (self.files.clock.now_ms(), self.files.due_ms());
+        let due = self.ledger().due(now_ms, due_ms);
         for id in due {
             let _ = self.transfer(id).expire().await;
         }

@@ -96,6 +96,12 @@ impl Record {
         now_ms >= self.due_ms()
     }
 
+    /// Like [`Self::is_due`], but also if it expires by `due_ms`, which counts the relay's time off.
+    /// That time abandons no upload, as its sender couldn't have continued.
+    pub(crate) fn is_due_by(&self, now_ms: u64, due_ms: u64) -> bool {
+        self.is_due(now_ms) || due_ms >= self.expires_at_ms
+    }
+
     /// Returns when the transfer will expire or, if no more chunks arrive, count as abandoned.
     pub(crate) fn due_ms(&self) -> u64 {
         let abandoned_ms = self.active_at_ms.saturating_add(ABANDONED_AFTER_MS);

@@ -242,7 +242,8 @@ impl Transfer {
 
     fn remove_if_due(&self, locked: &Locked<'_>, now_ms: u64) -> Result<(), Rejection> {
         let record = self.local.ledger().get(&self.id).cloned();
-        if let Some(record) = record.filter(|record| record.is_due(now_ms)) {
+        let due_ms = self.local.files.due_ms();
+        if let Some(record) = record.filter(|record| record.is_due_by(now_ms, due_ms)) {
             self.remove(locked)?;
             self.local.files.counters().expired += u64::from(record.is_live());
         }

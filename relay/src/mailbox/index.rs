@@ -69,8 +69,8 @@ impl Mailbox {
         now_ms >= self.expires_ms()
     }
 
-    /// Begins its life anew. By the clock of a computer that was set back meanwhile it is younger
-    /// than it was, and would be over as soon as that is set right.
+    /// Begins its life anew. Another relay of a cluster may be a little ahead of this one, so
+    /// its stamp isn't lowered.
     fn touch(&mut self, now_ms: u64) {
         self.touched_ms = self.touched_ms.max(now_ms);
     }

@@ -18,7 +18,6 @@ use crate::endpoints::transit::Transit;
 use crate::endpoints::web::WebPort;
 use crate::endpoints::wormhole::Wormholes;
 use crate::limits::HealthLimits;
-use crate::os::clock::Clock;
 use crate::start_error::{Port, StartError};
 
 /// The validated settings of a relay, and the sockets that were bound for them.
@@ -68,12 +67,11 @@ impl Relay {
     pub(super) fn serve(
         setup: Setup,
         key: NoiseSecret,
-        clock: Arc<dyn Clock>,
         backend: Backend,
         store_path: Option<PathBuf>,
     ) -> Self {
         let (config, options) = (setup.config, setup.options);
-        let links = Arc::clone(&backend.links);
+        let (links, clock) = (Arc::clone(&backend.links), Arc::clone(&backend.clock));
         let transit = Transit::new(options.transit);
         let wormholes = Arc::clone(&backend.wormholes);
         let mut relay = Self {
@@ -91,6 +89,8 @@ impl Relay {
             listen_receive: config.listen_receive,
             web_metrics: Arc::default(),
             clock,
+            timeline: backend.timeline,
+            life_ms: config.life_ms,
             stop: CancellationToken::new(),
             ended: backend.ended,
             tasks: Vec::new(),
@@ -106,7 +106,7 @@ impl Relay {
                 transit: transit.metrics(),
                 commits: backend.metrics,
                 store_path,
-                started_at_ms: relay.clock.now_ms(),
+                started_at_ms: relay.clock.wall_ms(),
             };
             let health = Health {
                 metrics: Arc::new(source),

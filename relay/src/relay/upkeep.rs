@@ -35,6 +35,8 @@ pub(super) fn spawn(
             store.sweep(clock.now_ms());
         }
     };
+    let (clock, timeline) = (Arc::clone(&relay.clock), Arc::clone(&relay.timeline));
+    let timekeeping = async move { clock.keep_saving(timeline.as_ref()).await };
     let storage = Arc::clone(&transfers);
     let probing = async move {
         loop {
@@ -56,6 +58,7 @@ pub(super) fn spawn(
         until_stop(relay, logging),
         until_stop(relay, sweeping),
         until_stop(relay, saving),
+        until_stop(relay, timekeeping),
     ]
 }
 
@@ -73,10 +76,11 @@ pub(super) fn until_stop(
 fn reap(relay: &Relay, interval: Duration) -> impl Future<Output = ()> + use<> {
     let (store, clock) = (Arc::clone(&relay.store), Arc::clone(&relay.clock));
     let (mailboxes, access) = (relay.mailboxes.clone(), Arc::clone(relay.endpoint.access()));
+    let life_ms = relay.life_ms;
     async move {
         loop {
             mailboxes.expire().await;
-            while store.expire(clock.now_ms()).await {
+            while store.expire(clock.due_ms(life_ms)).await {
                 sleep(REAP_PAUSE).await;
             }
             access.expire().await;

@@ -10,8 +10,14 @@ use rusqlite::Transaction;
 use super::schema::{STORE_VERSION, STORE_VERSION_MIN, StoreOpenError};
 
 /// The SQL that leads from one version to the next, the oldest first.
-const STEPS: [&str; (STORE_VERSION - STORE_VERSION_MIN) as usize] =
-    [MAILBOXES, WORMHOLES, WORMHOLE_CURRENT, ACCESS, SPOOL];
+const STEPS: [&str; (STORE_VERSION - STORE_VERSION_MIN) as usize] = [
+    MAILBOXES,
+    WORMHOLES,
+    WORMHOLE_CURRENT,
+    ACCESS,
+    SPOOL,
+    TIMELINE,
+];
 
 /// To version 2: mailboxes of links.
 const MAILBOXES: &str = "
@@ -186,6 +192,15 @@ CREATE VIEW blob_sizes (id, recipient, expires_at, bytes) AS
 SELECT id, recipient, expires_at, CASE WHEN length(envelope) > 0 THEN length(envelope)
     ELSE coalesce((SELECT bytes FROM spooled WHERE spooled.id = blobs.id), 0) END
 FROM blobs;
+";
+
+/// To version 7: the time in which the relay stamps what expires.
+const TIMELINE: &str = "
+CREATE TABLE timeline (
+    one INTEGER PRIMARY KEY CHECK (one = 1),
+    state BLOB
+) STRICT;
+INSERT INTO timeline (one) VALUES (1);
 ";
 
 /// Brings the store of `transaction` from `found` to this release's version.

@@ -11,6 +11,7 @@ use sealpost_protocol::name;
 use super::access_table::{self, AccessError, Group, Quota, REFRESH_INTERVAL, TokenUsage};
 use super::private_marker::PrivateMarker;
 use super::schema::{self, StoreOpenError};
+use crate::expiry;
 use crate::store::sql::{Sql, values};
 
 /// Work on the access tables.
@@ -203,13 +204,17 @@ impl Operator {
     }
 
     /// The keys that connected in the last 30 days and aren't registered. A private relay doesn't
-    /// record such keys.
+    /// record such keys. The days are those of the relay's own time, or end at `now_ms` if the store
+    /// has none yet.
     ///
     /// # Errors
     ///
     /// See the type.
     pub fn unregistered_keys(&self, now_ms: u64) -> Result<Vec<NoisePublic>, AccessError> {
-        let keys = self.read(|sql| Ok(access_table::read_unregistered(sql, now_ms)?))?;
+        let keys = self.read(|sql| {
+            let now_ms = expiry::stored_now_ms(sql, now_ms)?;
+            Ok(access_table::read_unregistered(sql, now_ms)?)
+        })?;
         Ok(keys.into_iter().collect())
     }
 

@@ -10,7 +10,8 @@
 //!   needn't read the envelopes;
 //! - `wormhole_…` and `mailbox_message_acks`: nameplates and mailboxes of the wormhole endpoint,
 //!   and records of their use where an operator wants them;
-//! - `access…`, `registrations`, `devices`: see `access_table`.
+//! - `access…`, `registrations`, `devices`: see `access_table`;
+//! - `timeline`: the time in which all other tables are stamped; see `crate::expiry`.
 //!
 //! A new endpoint adds tables of its own here and a step to `migration`.
 //!
@@ -36,7 +37,7 @@ use crate::os::folder::{
 use crate::store::sql::SqlError;
 
 /// The Relay Store Version that this release reads and writes.
-pub(super) const STORE_VERSION: u32 = 6;
+pub(super) const STORE_VERSION: u32 = 7;
 
 /// The oldest version that can be migrated. An older store can only be reset.
 pub(super) const STORE_VERSION_MIN: u32 = 1;

@@ -153,7 +153,7 @@ impl Rules {
                 .open(transaction, who, &name, now_ms, &mut notice)?
                 .map(Outcome::Opened),
             Request::Add(mailbox, message) => {
-                let added = self.add(transaction, mailbox, message)?;
+                let added = self.add(transaction, mailbox, message, now_ms)?;
                 added.map(|added| {
                     notice = Some(Notice::Added(added));
                     Outcome::Done
@@ -340,6 +340,7 @@ impl Rules {
         transaction: &mut S,
         mailbox: u64,
         message: Message,
+        now_ms: u64,
     ) -> Result<Answer<Added>, S::Error> {
         let Some(row) = transaction.mailbox_at(mailbox)? else {
             return Ok(Err(Refusal::Gone));
@@ -361,7 +362,7 @@ impl Rules {
             }
             transaction.add_message(mailbox, &message)?;
         }
-        transaction.touch(mailbox, message.received_ms)?;
+        transaction.touch(mailbox, now_ms)?;
         Ok(Ok(Added {
             mailbox,
             message,

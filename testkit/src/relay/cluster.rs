@@ -137,7 +137,7 @@ async fn join(
     let (options, key, clock) = (
         setup.options.clone(),
         setup.key.clone(),
-        Arc::clone(&setup.clock),
+        setup.faulty_clock(),
     );
     match Relay::start_in(cluster, config, options, key, clock).await {
         Ok(relay) => Ok(relay),

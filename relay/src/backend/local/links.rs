@@ -99,8 +99,8 @@ impl Links for LocalLinks {
         Ok((is_expired || self.0.holds(&mailbox, now_ms)).then_some(is_expired))
     }
 
-    async fn expire(&self, now_ms: u64) {
-        self.0.expire_mailboxes(now_ms);
+    async fn expire(&self, _now_ms: u64, due_ms: u64) {
+        self.0.expire_mailboxes(due_ms);
     }
 
     fn stats(&self) -> (MailboxSums, u64) {

@@ -117,7 +117,7 @@ impl Records<'_> {
         self.transaction.lock("transfers", 0)?;
         let (id, mut found) = (request.id, self.lock(request.id)?);
         let due = found.take_if(|found| found.record.is_due(self.now_ms));
-        let has_expired = due.is_some() && self.expire(id)?;
+        let has_expired = due.is_some() && self.expire(id, self.now_ms)?;
         let usage = self.usage_without(id)?;
         let existing = found.as_ref().map(|found| &found.record);
         let record = request.admit(existing, usage, self.now_ms, life_ms)?;
@@ -174,16 +174,19 @@ impl Records<'_> {
         Ok(!record.is_live())
     }
 
-    pub(super) fn due(&self) -> Result<Vec<TransferId>> {
+    /// Returns the transfers that [`Self::expire`] may remove.
+    pub(super) fn due(&self, due_ms: u64) -> Result<Vec<TransferId>> {
         let query = "SELECT id FROM transfers WHERE due_ms <= ?1";
         let id = |row: Row<'_>| row.get(0).map(TransferId::from_bytes);
-        self.transaction.sql().all(query, values![self.now_ms], id)
+        self.transaction.sql().all(query, values![due_ms], id)
     }
 
     /// Removes a transfer if it has expired, and returns whether a live transfer was removed.
-    pub(super) fn expire(&self, id: TransferId) -> Result<bool> {
+    pub(super) fn expire(&self, id: TransferId, due_ms: u64) -> Result<bool> {
         let was_live = match self.lock(id) {
-            Ok(Some(Found { record, .. })) if record.is_due(self.now_ms) => record.is_live(),
+            Ok(Some(Found { record, .. })) if record.is_due_by(self.now_ms, due_ms) => {
+                record.is_live()
+            }
             // Remove a corrupt record too: its row is due, and would block the expiry of others.
             Err(SqlError::Damaged) => false,
             other => return other.map(|_| false),

@@ -230,6 +230,15 @@ fn add_life(headers: &mut HeaderMap, created_ms: u64, expires_s: u64) {
     headers.insert(EXPIRES, HeaderValue::from(expires_s));
 }
 
+/// Converts an answer's `X-Relay-Expires`, if it has one.
+pub(crate) fn convert_expiry(headers: &mut HeaderMap, convert: impl FnOnce(u64) -> u64) {
+    if let Some(value) = headers.get_mut(EXPIRES)
+        && let Some(expires_s) = value.to_str().ok().and_then(|text| text.parse().ok())
+    {
+        *value = HeaderValue::from(convert(expires_s));
+    }
+}
+
 pub(crate) fn json(status: StatusCode, value: &impl Serialize) -> Response<Body> {
     // Our own types have nothing that can't be written.
     let body = serde_json::to_vec(value).unwrap_or_default();

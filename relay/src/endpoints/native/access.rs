@@ -16,7 +16,7 @@ use tokio::sync::Notify;
 
 use crate::backend::Registrations;
 use crate::config::AccessMode;
-use crate::os::clock::Clock;
+use crate::expiry::RelayClock;
 use crate::os::lock;
 use crate::store::Registry;
 use crate::store::access_table::{REFRESH_INTERVAL, Registration};
@@ -46,7 +46,7 @@ pub(crate) enum Standing {
 
 pub(crate) struct Access {
     store: Arc<dyn Registrations>,
-    clock: Arc<dyn Clock>,
+    clock: Arc<RelayClock>,
     freshness: Mutex<Freshness>,
     /// Held during a refresh, so that concurrent callers share a single read of the store.
     reading: tokio::sync::Mutex<()>,
@@ -56,7 +56,7 @@ pub(crate) struct Access {
 
 impl Access {
     /// Creates the cache, which starts out as fresh, so `store` must have just loaded its registry.
-    pub(crate) fn new(store: Arc<dyn Registrations>, clock: Arc<dyn Clock>) -> Arc<Self> {
+    pub(crate) fn new(store: Arc<dyn Registrations>, clock: Arc<RelayClock>) -> Arc<Self> {
         Arc::new(Self {
             store,
             clock,

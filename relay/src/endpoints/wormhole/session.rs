@@ -193,7 +193,7 @@ impl Session {
 
     /// Handles one frame, from its ack to its reply.
     async fn handle(&mut self, frame: &[u8], outgoing: &mut Outgoing) -> Result<(), Ending> {
-        let now_ms = self.now_ms();
+        let now_ms = self.wall_ms();
         let Ok(frame) = Frame::read(frame) else {
             let error = "a frame must be one JSON object";
             outgoing.send_text(error_text(error, None, now_ms)).await;
@@ -215,7 +215,7 @@ impl Session {
                 Err(error) => error,
             },
         };
-        let text = error_text(&refusal, Some(frame.text()), self.now_ms());
+        let text = error_text(&refusal, Some(frame.text()), self.wall_ms());
         outgoing.send_text(text).await;
         Ok(())
     }
@@ -237,10 +237,11 @@ impl Session {
         }
         let who = (bound.app.clone(), bound.side.clone());
         let (addresses, address) = (&self.caller.addresses, self.caller.address);
-        if is_claim(&request) && !addresses.take_wormhole_claim(address, self.now_ms()) {
+        let now_ms = self.wormholes.clock.now_ms();
+        if is_claim(&request) && !addresses.take_wormhole_claim(address, now_ms) {
             return Ok(Err(RATE_LIMITED.to_owned()));
         }
-        let under = (self.rules, self.now_ms());
+        let under = (self.rules, now_ms);
         let Ok(outcome) = self.client.ask(who, request, under).await else {
             return Ok(Err(UNAVAILABLE.to_owned()));
         };
@@ -267,7 +268,7 @@ impl Session {
     ) -> Result<(), String> {
         let reply = self.connection.answered(outcome)?;
         if let Some(reply) = reply {
-            outgoing.send_text(reply.text(self.now_ms())).await;
+            outgoing.send_text(reply.text(self.wall_ms())).await;
         }
         Ok(())
     }
@@ -282,7 +283,7 @@ impl Session {
             let replay = read.await.map_err(|_| Ending::TooSlow)?;
             for message in &replay.messages {
                 outgoing
-                    .send_text(message_text(message, self.now_ms()))
+                    .send_text(message_text(message, self.wall_ms()))
                     .await;
             }
             outgoing.flush().await;
@@ -301,16 +302,17 @@ impl Session {
 
     async fn deliver(&self, live: &Live, outgoing: &mut Outgoing) {
         let text = match live {
-            Live::Message(message) => Some(message_text(message, self.now_ms())),
-            Live::Crowded => self.connection.crowd_text(self.now_ms()),
+            Live::Message(message) => Some(message_text(message, self.wall_ms())),
+            Live::Crowded => self.connection.crowd_text(self.wall_ms()),
         };
         if let Some(text) = text {
             outgoing.send_text(text).await;
         }
     }
 
-    fn now_ms(&self) -> u64 {
-        self.wormholes.clock.now_ms()
+    /// The time that frames show.
+    fn wall_ms(&self) -> u64 {
+        self.wormholes.clock.wall_ms()
     }
 }
 

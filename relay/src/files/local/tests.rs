@@ -10,6 +10,7 @@ use sealpost_testkit::wait::blocking_until;
 
 use super::*;
 use crate::config::FilesConfig;
+use crate::expiry::RelayClock;
 use crate::files::record::Record;
 use crate::os::clock::SystemClock;
 use crate::os::system_rng;
@@ -81,7 +82,8 @@ async fn files(script: &Arc<Script>) -> Arc<LocalTransfers> {
     let mut config = FilesConfig::bundled();
     config.disk_free_bytes_min = FLOOR / 2;
     let store = Box::new(Arc::clone(script));
-    LocalTransfers::load(store, Files::new(config, Arc::new(SystemClock)), FLOOR / 2).await
+    let clock = RelayClock::new(Arc::new(SystemClock));
+    LocalTransfers::load(store, Files::new(config, clock), FLOOR / 2).await
 }
 
 /// Begins an upload of three chunks.

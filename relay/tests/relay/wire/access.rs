@@ -170,6 +170,6 @@ fn older_stores_keep_their_blobs_and_tokens_and_stay_open() {
         let operator = Operator::open(&path).unwrap();
         assert_eq!(operator.is_private(), Ok(false));
         assert_eq!(operator.tokens().unwrap().len(), tokens);
-        assert_eq!(read(), (6, blobs));
+        assert_eq!(read(), (7, blobs));
     }
 }

@@ -69,7 +69,7 @@ fn each_wrong_setup_is_named_without_the_password() -> anyhow::Result<()> {
     wait_for_readiness(&relay, false)?;
     let errors = run(&member(&dsn, &key(), &[])?, &["run"]).unwrap_err();
     ensure!(errors.contains("the schema has version 99"), "{errors}");
-    server.relay_sql("UPDATE sealpost_meta SET version = 1")?;
+    server.relay_sql("UPDATE sealpost_meta SET version = 2")?;
     wait_for_readiness(&relay, true)?;
     let log = relay.log()?;
     ensure!(

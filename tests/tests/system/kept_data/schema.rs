@@ -16,7 +16,7 @@ use sealpost_tests::fixtures::relay_process::RelayProcess;
 /// The current formats, which `docs/stored-data.md` lists too.
 const VERSIONS: [&str; 4] = [
     "group database: version 22",
-    "relay store: version 6",
+    "relay store: version 7",
     "links.db: version 4",
     "wormholes.db: version 1",
 ];

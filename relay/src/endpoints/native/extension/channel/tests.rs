@@ -9,6 +9,7 @@ use tokio::io::{AsyncWriteExt as _, duplex};
 
 use super::*;
 use crate::config::FilesConfig;
+use crate::expiry::RelayClock;
 use crate::files::Buffer;
 use crate::os::clock::SystemClock;
 use crate::os::system_rng;
@@ -36,7 +37,10 @@ impl Rig {
         });
         Self {
             socket: Socket::Pipe(Mutex::new(pipe)),
-            files: Files::new(FilesConfig::default(), Arc::new(SystemClock)),
+            files: Files::new(
+                FilesConfig::default(),
+                RelayClock::new(Arc::new(SystemClock)),
+            ),
             began: Instant::now(),
         }
     }
