@@ -4,7 +4,6 @@
 
 mod answers;
 pub(crate) mod client;
-mod clock;
 mod envelopes;
 mod files;
 mod forwarding;
