@@ -300,7 +300,7 @@ fn a_device_that_was_offline_for_29_days_is_wiped_by_the_destroy_command() {
     assert_eq!(destroyed[1]["told"], true);
     relay.stop().unwrap();
 
-    relay.step_clock(AWAY).unwrap();
+    relay.let_time_pass(AWAY).unwrap();
     b.step_clock(AWAY).unwrap();
     relay.resume().unwrap();
     let mut reading = b.start(&["tail"]).unwrap();
@@ -335,7 +335,7 @@ fn a_device_that_was_away_for_31_days_is_a_member_still_and_is_told_what_may_be_
     a.run_well(&["send", "too early", "--wait", "20"]).unwrap();
     relay.stop().unwrap();
 
-    relay.step_clock(AWAY).unwrap();
+    relay.let_time_pass(AWAY).unwrap();
     b.step_clock(AWAY).unwrap();
     relay.resume().unwrap();
     a.run_well(&["send", "in time", "--wait", "20"]).unwrap();
