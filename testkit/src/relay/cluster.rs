@@ -16,6 +16,7 @@ use tokio_postgres::SimpleQueryMessage;
 
 use super::TestRelayBuilder;
 use crate::tier::number_from;
+use crate::wait::within;
 
 /// The server's DSN, in the form of keywords.
 const SERVER: &str = "SEALPOST_TEST_POSTGRES";
@@ -167,14 +168,23 @@ pub(super) struct Proxy {
     _listeners: JoinSet<()>,
 }
 
+/// This isn't `until_some`, whose closure would keep a relay's start from being `Send`.
+async fn bind_when_free(port: u16) -> TcpListener {
+    loop {
+        match TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await {
+            Ok(listener) => return listener,
+            Err(_) => tokio::time::sleep(std::time::Duration::from_millis(10)).await,
+        }
+    }
+}
+
 impl Proxy {
     async fn start(setup: &TestRelayBuilder, relays: &[Relay]) -> Self {
         // One count for all ports, so that a push and its delivery go through different relays.
         let (mut listeners, count) = (JoinSet::new(), Arc::<AtomicUsize>::default());
         let mut open = async |port: u16, of: fn(Ports) -> Option<u16>| {
             let targets = Vec::from_iter(relays.iter().filter_map(|relay| of(relay.ports())));
-            let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await;
-            let listener = listener.expect("the proxy's port is free");
+            let listener = within("the proxy's port is free", bind_when_free(port)).await;
             let port = listener
                 .local_addr()
                 .expect("a listener has an address")
