@@ -306,10 +306,13 @@ pub const REPLAY_WINDOW_MS: u64 = 60 * DAY_MS;
 pub const RELAY_LIFE_MS_MAX: u64 = 30 * DAY_MS;
 
 /// How long a relay keeps a transfer unless its operator chooses otherwise.
-pub const TRANSFER_LIFE_MS: u64 = 7 * DAY_MS;
+pub const TRANSFER_LIFE_MS: u64 = 30 * DAY_MS;
 
 /// The longest time that a relay keeps a transfer.
 pub const TRANSFER_LIFE_MS_MAX: u64 = 30 * DAY_MS;
+
+/// The longest time that the timer of a disappearing message waits for its files.
+pub const FILE_TIMER_WAIT_MS_MAX: u64 = 7 * DAY_MS;
 
 /// How long a member's request for files is valid. A member that still wants them then asks again.
 pub const FILE_REQUEST_LIFE_MS: u64 = 7 * DAY_MS;

@@ -39,7 +39,6 @@ impl Scene {
         let builder = builder
             .clock(Arc::clone(&clock))
             .config(|config| config.reap_interval = often)
-            .files(|files| files.life_ms = 30 * DAY_MS)
             .web(|web| {
                 web.limits = without_rates(web.limits);
                 wormhole(web).rules.life_ms = 30 * DAY_MS;

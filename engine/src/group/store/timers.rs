@@ -20,7 +20,7 @@
 
 use rusqlite::{Connection, params};
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::limit::{TRANSFER_LIFE_MS, TRANSFER_LIFE_MS_MAX};
+use sealpost_protocol::limit::FILE_TIMER_WAIT_MS_MAX;
 use sealpost_protocol::message_id::MessageId;
 
 use super::Store;
@@ -50,9 +50,7 @@ pub(super) fn kept_seconds(message: &NewMessage, body: &Body) -> Option<i64> {
     let wait_ms = match message.own {
         // A phone's files arrive after their message, even if they go no further.
         true if message.recipients.is_empty() && body.via.is_none() => 0,
-        true => offered_ms.min(TRANSFER_LIFE_MS_MAX),
-        // The sender chooses when its files expire, so a recipient waits at most the default time.
-        false => offered_ms.min(TRANSFER_LIFE_MS),
+        _ => offered_ms.min(FILE_TIMER_WAIT_MS_MAX),
     };
     Some(integer(lifetime_s + wait_ms / 1_000))
 }

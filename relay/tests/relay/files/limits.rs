@@ -54,7 +54,7 @@ async fn default_is_off_on_an_open_relay_and_on_once_it_is_private() {
     let mut session = Extension::open(&relay).await;
     let open = info(&mut session).await;
     assert_eq!(open.features & RelayInfo::FILES, 0);
-    assert_eq!(open.transfer_lifetime_s, 7 * 24 * 3_600);
+    assert_eq!(open.transfer_lifetime_s, 30 * 24 * 3_600);
     assert_eq!(
         session.begin(sample).await,
         Rejected(Rejection::FilesDisabled)
@@ -203,7 +203,7 @@ async fn abandoned_upload_goes_after_a_day_and_the_rest_after_the_lifetime() {
     assert_eq!(sender.rejection().await, Rejection::TransferUnknown);
     upload(&relay, partial, 0).await;
 
-    clock.set(NOW_MS + 7 * DAY_MS - 1);
+    clock.set(NOW_MS + 30 * DAY_MS - 1);
     assert_eq!(session.get(complete, 1).await, Ok(()));
     let tombstone = session.get(cancelled, 0).await;
     assert_eq!(tombstone, Err(Rejection::TransferCancelled));

@@ -18,6 +18,7 @@ impl Member {
 }
 
 const HOUR_MS: u64 = 3_600_000;
+const WEEK_MS: u64 = 7 * 24 * HOUR_MS;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_timer_waits_a_week_at_most_and_starts_when_the_files_can_no_longer_come() {
@@ -25,7 +26,8 @@ async fn a_timer_waits_a_week_at_most_and_starts_when_the_files_can_no_longer_co
     a.device.engine.set_timer(Some(3_600)).await.unwrap();
     a.offer_only().await;
     let endless = b.arrival(1).await;
-    assert_eq!(b.lifetime_ms(endless).await, TRANSFER_LIFE_MS + HOUR_MS);
+    assert_eq!(b.lifetime_ms(endless).await, WEEK_MS + HOUR_MS);
+    assert_eq!(a.lifetime_ms(1).await, WEEK_MS + HOUR_MS);
 
     let sent = a.upload(b"hello").await;
     a.transfers.cancel(sent).await.unwrap();
