@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{
-    Freshness, GroupView, HistoryKind, InGroup, KeyStoreChoice, MessageIn, ReadHistory, ReadOutbox,
+    Freshness, GroupRelayView, GroupView, HistoryKind, InGroup, KeyStoreChoice, MessageIn,
+    MessageView, MessagesAfter, ReadHistory, ReadOutbox, RelayIn,
 };
 use sealpost_client::{Error, Mode, Setup, profile};
 use sealpost_engine::core::namespace::Namespace;
@@ -33,7 +34,10 @@ pub(crate) struct Device {
 impl Device {
     /// A new profile, with a command running on it.
     pub(crate) async fn new(clock: &Arc<TestClock>) -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        Self::in_folder(clock, tempfile::tempdir().unwrap()).await
+    }
+
+    pub(crate) async fn in_folder(clock: &Arc<TestClock>, folder: TempDir) -> Self {
         let setup = Setup {
             clock: Arc::<TestClock>::clone(clock),
             discovery: Discovery::off(),
@@ -132,6 +136,36 @@ impl Device {
 
     pub(crate) async fn view(&self) -> GroupView {
         self.api().group(self.args()).await.unwrap()
+    }
+
+    pub(crate) async fn relays(&self) -> Vec<GroupRelayView> {
+        self.api().group_relays(self.args()).await.unwrap().relays
+    }
+
+    /// The user approves the relays, because their addresses aren't public.
+    pub(crate) async fn approve_relays(&self) {
+        for relay in self.relays().await {
+            if relay.needs_approval {
+                // The group or the relay may have ended meanwhile.
+                let (group, relay) = (self.group.clone(), relay.key);
+                let _ = self.api().approve_relay(RelayIn { group, relay }).await;
+            }
+        }
+    }
+
+    pub(crate) async fn messages(&self) -> Vec<MessageView> {
+        let mut all: Vec<MessageView> = Vec::new();
+        loop {
+            let page = self.api().messages_after(MessagesAfter {
+                group: self.group.clone(),
+                after: all.last().map_or(0, |last| last.position),
+                limit: 100,
+            });
+            match page.await.unwrap() {
+                page if page.is_empty() => return all,
+                page => all.extend(page),
+            }
+        }
     }
 
     pub(crate) async fn has_received_history(&self) -> bool {

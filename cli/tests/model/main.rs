@@ -18,6 +18,8 @@ mod phone;
 mod prekeys;
 mod reading;
 mod relay;
+#[cfg(target_os = "linux")]
+mod safety;
 mod steps;
 mod world;
 mod year;
@@ -74,6 +76,31 @@ async fn members_agree_and_no_text_is_lost_after_one_fault_of_each_kind() {
 #[ignore = "slow"]
 async fn members_agree_and_no_text_is_lost_after_a_random_year() {
     run_histories(6, year::run).await;
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test(flavor = "multi_thread")]
+async fn sent_means_safe_for_one_computer_with_phones() {
+    if let Some(disks) = sealpost_testkit::disk::small("1m", &[]) {
+        safety::run_alone(&disks).await;
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test(flavor = "multi_thread")]
+async fn sent_means_safe_after_one_fault_of_each_kind() {
+    if let Some(disks) = sealpost_testkit::disk::small("1m", &[]) {
+        safety::run_scripted(&disks).await;
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn sent_means_safe_after_a_random_history_of_faults() {
+    if let Some(disks) = sealpost_testkit::disk::small("1m", &[]) {
+        run_histories(8, async |seed| safety::run(seed, &disks).await).await;
+    }
 }
 
 /// Runs the first `count` seeds, unless the environment names a seed or a duration.

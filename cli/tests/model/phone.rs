@@ -30,7 +30,12 @@ pub(crate) struct Phone {
 
 impl Phone {
     /// Pairs a phone with `device`, which must run as a daemon.
-    async fn pair(device: &Device, computer: usize, name: String, clock: Arc<TestClock>) -> Self {
+    pub(crate) async fn pair(
+        device: &Device,
+        computer: usize,
+        name: String,
+        clock: Arc<TestClock>,
+    ) -> Self {
         let (api, folder) = (device.api(), tempfile::tempdir().unwrap());
         let started = api.start_phone_pairing(StartPhonePairing::default());
         started.await.unwrap();
@@ -70,7 +75,7 @@ impl Phone {
     }
 
     /// Returns the markers in what has arrived since the last call.
-    async fn collect(&mut self) -> Vec<Marker> {
+    pub(crate) async fn collect(&mut self) -> Vec<Marker> {
         let mut found = Vec::new();
         for arrived in self.links.arrived(&self.link, 0, 1_000).await.unwrap() {
             let body = String::from_utf8(arrived.body).unwrap();
@@ -82,7 +87,7 @@ impl Phone {
         found
     }
 
-    async fn ask_for_history(&self, group: &str) {
+    pub(crate) async fn ask_for_history(&self, group: &str) {
         let request = json!({ "type": "history", "group": group, "before": 1_000_000 });
         let (content, body) = (LinkContent::Message, request.to_string().into_bytes());
         let sent = self.links.send(&self.link, content, body, None);

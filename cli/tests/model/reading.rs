@@ -3,8 +3,8 @@
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{
-    BackupFile, CreateBackup, MessageView, MessagesAfter, OpenExport, Passphrase, ReadExport,
-    ReadFile, ReadMessages, Search, TransferState,
+    BackupFile, CreateBackup, MessageView, OpenExport, Passphrase, ReadExport, ReadFile,
+    ReadMessages, Search, TransferState,
 };
 use serde::Serialize;
 use serde_json::json;
@@ -25,7 +25,7 @@ impl World {
     /// Lists a device's messages with their quotes, as `tail` does.
     pub(crate) async fn list(&mut self, actor: usize) -> Vec<MessageView> {
         self.model.allow_timers(actor, self.clock.now_ms());
-        let messages = messages_of(&self.devices[actor]).await;
+        let messages = self.devices[actor].messages().await;
         self.check_shown(actor, "the message list", &messages);
         for message in &messages {
             let is_whole = match &message.content {
@@ -96,7 +96,7 @@ impl World {
             .unwrap()
             .ids
             .remove(0);
-        self.check_shown(actor, "the backup", &messages_of(&restored).await);
+        self.check_shown(actor, "the backup", &restored.messages().await);
         restored.stop().await;
         std::fs::remove_file(path).unwrap();
     }
@@ -111,16 +111,6 @@ impl World {
             }
         }
     }
-}
-
-async fn messages_of(device: &Device) -> Vec<MessageView> {
-    let (group, after, limit) = (device.group.clone(), 0, LIMIT);
-    let page = device.api().messages_after(MessagesAfter {
-        group,
-        after,
-        limit,
-    });
-    page.await.unwrap()
 }
 
 /// A file holds the marker of its message.

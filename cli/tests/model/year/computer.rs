@@ -4,9 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use sealpost_client::Mode;
-use sealpost_client::view::{
-    GroupRelayView, GroupStatus, MessageView, MessagesAfter, OpenExport, ReadExport, RelayIn,
-};
+use sealpost_client::view::{GroupStatus, OpenExport, ReadExport};
 use sealpost_testkit::TestClock;
 use sealpost_testkit::template::copy_folder;
 use tempfile::TempDir;
@@ -76,45 +74,16 @@ impl Computer {
         self.device.start(Mode::Resident).await;
     }
 
-    /// Reads the inbox once. The user approves the relays, because their addresses aren't public.
+    /// Reads the inbox once.
     pub(super) async fn fetch(&self) {
         let (device, api) = (&self.device, self.device.api());
         api.prepare_to_write(device.args()).await.unwrap();
-        for relay in self.relays().await {
-            if relay.needs_approval {
-                // The group or the relay may have ended meanwhile.
-                let relay = RelayIn {
-                    group: device.group.clone(),
-                    relay: relay.key,
-                };
-                let _ = api.approve_relay(relay).await;
-            }
-        }
-    }
-
-    pub(super) async fn relays(&self) -> Vec<GroupRelayView> {
-        let listed = self.device.api().group_relays(self.device.args());
-        listed.await.unwrap().relays
-    }
-
-    pub(super) async fn messages(&self) -> Vec<MessageView> {
-        let mut all: Vec<MessageView> = Vec::new();
-        loop {
-            let page = self.device.api().messages_after(MessagesAfter {
-                group: self.device.group.clone(),
-                after: all.last().map_or(0, |last| last.position),
-                limit: 100,
-            });
-            match page.await.unwrap() {
-                page if page.is_empty() => return all,
-                page => all.extend(page),
-            }
-        }
+        device.approve_relays().await;
     }
 
     /// Notes its texts and members. A device whose group has ended is put away.
     pub(super) async fn observe(&mut self) {
-        let messages = self.messages().await;
+        let messages = self.device.messages().await;
         self.shown.extend(messages.iter().map(marker_of));
         let view = self.device.view().await;
         if view.status == GroupStatus::Member {

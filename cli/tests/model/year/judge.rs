@@ -92,7 +92,7 @@ impl Year {
 
     async fn check_texts(&self, members: &[usize]) -> Verdict {
         for &from in members {
-            for message in self.computers[from].messages().await {
+            for message in self.computers[from].device.messages().await {
                 let marker = marker_of(&message);
                 for copy in message.delivery.iter().flat_map(|all| &all.recipients) {
                     let to = self.those(|one| one.device.member_id() == copy.member)[0];
@@ -144,7 +144,7 @@ async fn shared_state(computer: &Computer) -> Value {
     let members = view.members.into_iter().chain([view.me]);
     let names: BTreeMap<_, _> = members.map(|member| (member.id, member.name)).collect();
     let has_ended = |state| matches!(state, GroupRelayState::Retired | GroupRelayState::Dropped);
-    let relays: BTreeMap<_, _> = (computer.relays().await.into_iter())
+    let relays: BTreeMap<_, _> = (computer.device.relays().await.into_iter())
         .filter(|relay| !has_ended(relay.state))
         .map(|relay| (relay.key, relay.state))
         .collect();
