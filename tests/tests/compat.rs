@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
+use sealpost_testkit::wait::blocking_until;
 use sealpost_tests::fixtures::device_process::{Device, admit, pair};
 use sealpost_tests::fixtures::file_tree::write_random;
 use sealpost_tests::fixtures::kept_data::{receive, texts};
@@ -43,6 +44,45 @@ fn last_release_shares_a_group_with_this_one() -> Result<()> {
     for device in [&anna, &ben] {
         assert_eq!(device.run_well(&["issues"])?, [] as [Value; 0]);
     }
+    Ok(())
+}
+
+/// The last release kept no copy of a large file, and its `files free` deleted only copies.
+#[test]
+fn files_that_the_last_release_left_exposed_become_safe() -> Result<()> {
+    let (old, new) = (client_of(LAST_RELEASE), Program::Client.built()?);
+    let relay = RelayProcess::start_with(&FILES_ON)?;
+    let (mut anna, ben) = (device(&old, "Anna")?, device(&old, "Ben")?);
+    let mut alone = device(&old, "Cleo")?;
+    pair(&anna, &ben, "Home", &relay.address()?)?;
+    alone.run_well(&["group", "new", "Mine", "--relay", &relay.address()?])?;
+    let send = |device: &Device, name: &str, bytes| -> Result<PathBuf> {
+        let file = device.folder().join(name);
+        write_random(&file, bytes)?;
+        device.run_well(&["send", "--file", &file.to_string_lossy()])?;
+        Ok(file)
+    };
+    send(&alone, "Freed.pdf", 1 << 20)?;
+    alone.run_well(&["files", "free"])?;
+    let video = send(&alone, "Video.mp4", 26 << 20)?;
+    // The relay has the only copy of this one.
+    std::fs::remove_file(send(&anna, "Deleted.mp4", 26 << 20)?)?;
+
+    for (device, count) in [(&mut alone, 2), (&mut anna, 1)] {
+        let kept = |device: &Device| -> Result<usize> {
+            let files = device.run_well(&["files"])?.into_iter();
+            Ok(files.filter(|file| file["is_kept"] == true).count())
+        };
+        device.use_program(&new);
+        assert_eq!(kept(device)?, 0);
+        let _daemon = device.start_daemon()?;
+        blocking_until("the copies are made", || kept(device).unwrap() == count);
+    }
+    let moved = alone.folder().join("elsewhere").join("Video.mp4");
+    std::fs::create_dir(alone.folder().join("elsewhere"))?;
+    std::fs::rename(video, &moved)?;
+    alone.run_well(&["save", "2", "--to", &alone.folder().to_string_lossy()])?;
+    assert!(std::fs::read(alone.folder().join("Video.mp4"))? == std::fs::read(moved)?);
     Ok(())
 }
 

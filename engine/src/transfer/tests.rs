@@ -96,6 +96,29 @@ impl Alone {
 }
 
 #[tokio::test]
+async fn transfers_that_release_0_4_left_without_a_copy_get_one_from_their_source() {
+    let alone = Alone::with_transfers(3).await;
+    let transfers = &alone.transfers;
+    // It kept only the path of a large file, and deleted the copy of a small one to free space.
+    for (position, plan) in [(1, r#"{"has_source":true}"#), (2, "{}")] {
+        let plan = serde_json::from_str(plan).unwrap();
+        let strip = move |transfer: &Transfer| {
+            transfer.remove_chunks()?;
+            transfer.update(|record| record.plan = plan)
+        };
+        transfers.change(position, strip).await.unwrap();
+    }
+    transfers.remove_copy(3).await.unwrap();
+    let profile = alone.folder.path().join("profiles");
+    Custodian::new(transfers, profile, false).run().await;
+    for position in [1, 2] {
+        let kept = transfers.wait_for(position, |status| status.is_kept);
+        kept.await.unwrap();
+    }
+    assert!(!transfers.status(3).await.unwrap().is_readable);
+}
+
+#[tokio::test]
 async fn finished_transfers_leave_memory_and_a_start_reads_none() {
     let mut alone = Alone::with_transfers(80).await;
     assert!(alone.transfers.cache.all().len() <= 33);

@@ -134,7 +134,7 @@ pub(super) fn transfer_view(status: Status) -> TransferView {
                 None if !status.room_held_for.is_empty() => {
                     let names = Vec::from_iter(status.room_held_for.iter().map(|it| it.as_str()));
                     let full = ErrorCode::FileRefused.of_kind("heldForOthers");
-                    Some(full.with_word("names", &names.join(", ")))
+                    Some(full.with_word("names", names.join(", ")))
                 }
                 None => {
                     (cause == Wait::RelayStorage).then(|| ErrorCode::FileRefused.of_kind("storage"))

@@ -177,7 +177,10 @@ async fn copy_stays_while_a_member_waits_for_it() {
     scene.sender.quit().await;
     scene.pass_days(31);
     let (anna, ben) = (&scene.sender, &scene.recipient);
-    ben.api().remove_file_copy(ben.at(file.received)).await.unwrap();
+    ben.api()
+        .remove_file_copy(ben.at(file.received))
+        .await
+        .unwrap();
     ben.fetch(file.received).await;
     settle().await;
     assert_eq!(ben.state(file.received).await, TransferState::Waiting);
