@@ -314,11 +314,11 @@ api! {
         cancel_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel(args.position).await?);
         /// Cancels a download or a save, but never deletes the transfer on the relay.
         cancel_download(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel_download(args.position).await?);
-        /// Removes a transfer's copy from the profile. The message stays.
+        /// Removes a transfer's copy from the profile, even the last one. Does nothing while an upload or a save needs it.
         remove_file_copy(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.remove_copy(args.position).await?);
         /// Returns the disk space that transfers use in the profile.
         file_space() -> FileSpace = this.client.groups.file_space(false).await;
-        /// Removes the profile's copies of all complete transfers, unless an upload or a save needs them.
+        /// Removes the copies whose saved files or originals are [in a safe place](../storage.md#free-up-space), and names the others.
         free_file_space() -> FileSpace = this.client.groups.file_space(true).await;
         /// Returns the space that each group takes, and how much `set_keep_once` could free.
         storage() -> StorageView = this.client.groups.storage().await;

@@ -175,6 +175,7 @@ errors! {
     FileUnavailable(kind, max, name) "awaitedMember" | "forwardFolder" | "forwardNotHere"
             | "notHere"                          => Group "transfer-not-here",
         "cancelled"                              => Group "transfer-cancelled",
+        "copyNeeded"                             => Group "copy-needed",
         "damaged"                                => Data "transfer-damaged",
         "expired"                                => Group "transfer-expired",
         "noRelay"                                => Group "transfer-no-relay",

@@ -11,8 +11,4 @@ group: string,
 /**
  * The position of the first message to save; null for the next that arrives.
  */
-from: number | null, 
-/**
- * The choice for `set_keep_once`, which counts only if a folder is chosen.
- */
-keepOnce?: boolean, };
+from: number | null, };

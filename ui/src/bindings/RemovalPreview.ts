@@ -24,4 +24,8 @@ keeping: RemovalOutcome,
 /**
  * Whether the relay on this computer could start serving the group.
  */
-canStandIn: boolean, };
+canStandIn: boolean, 
+/**
+ * How many messages have files that aren't on this computer, and that only the member may have.
+ */
+filesNotHere: number, };

@@ -17,7 +17,7 @@ state: TransferState,
 wait: TransferWait | null, 
 /**
  * Why it stopped, in the state `failed`. While `waiting`, it may say more than `wait`: that the
- * relay's storage fails, or which member was asked for the files.
+ * relay's storage fails, for whom a full relay holds files, or which member was asked for them.
  */
 failure: AppError | null, 
 /**

@@ -209,9 +209,9 @@ export interface Commands {
   cancelFile: Command<MessageIn, void>;
   /** Cancels a download or a save, but never deletes the transfer on the relay. */
   cancelDownload: Command<MessageIn, void>;
-  /** Removes a transfer's copy from the profile. The message stays. */
+  /** Removes a transfer's copy from the profile, even the last one. Does nothing while an upload or a save needs it. */
   removeFileCopy: Command<MessageIn, void>;
-  /** Removes the profile's copies of all complete transfers, unless an upload or a save needs them. */
+  /** Removes the copies whose saved files or originals are [in a safe place](../storage.md#free-up-space), and names the others. */
   freeFileSpace: () => Promise<FileSpace>;
   /** Returns the space that each group takes, and how much `set_keep_once` could free. */
   storage: () => Promise<StorageView>;

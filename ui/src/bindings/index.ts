@@ -184,6 +184,7 @@ export type * from "./RelayTestView";
 export type * from "./RelayUserName";
 export type * from "./RelayUsers";
 export type * from "./RelayView";
+export type * from "./RemainingCopy";
 export type * from "./RemovalOutcome";
 export type * from "./RemovalPreview";
 export type * from "./RemoveMember";
