@@ -717,7 +717,8 @@ files-show-message = In der Unterhaltung zeigen
 files-remove = Kopie entfernen
     .menu = Kopie entfernen…
 files-remove-title = Diese Kopie entfernen?
-files-remove-does = Sealpost löscht seine Kopie auf diesem Computer. Die Nachricht bleibt.
+files-remove-warning = Das ist vielleicht die letzte Kopie. Wenn du die Dateien weder gespeichert noch ihre Originale hast, kommen sie nur zurück, solange das Relay oder ein anderes Gerät sie noch hat.
+files-remove-does = Sealpost löscht seine Kopie von { $name } auf diesem Computer und legt von selbst keine neue an. Die Nachricht bleibt.
 spoken-image = Bild { $name }, { $size }.
 spoken-folder = Ordner { $name }, { $size }.
 spoken-file = { $count ->
@@ -782,13 +783,13 @@ delivery-upload = Hochladen abgebrochen
 detail-files-kept = Das Relay bewahrt die Dateien auf, bis jedes Gerät sie heruntergeladen hat, längstens bis { $moment }.
 message-delete-files = Auch Sealposts Kopie der Dateien wird gelöscht, und eine laufende Übertragung wird abgebrochen.
 auto-fetch = Dateien automatisch herunterladen
-    .about = Sealpost bewahrt sie verschlüsselt auf diesem Computer auf. Um alle Dateien einer Gruppe zu laden, öffne dort „Dateien“.
+    .about = Sealpost bewahrt sie verschlüsselt auf diesem Computer auf. Größere Dateien folgen spätestens nach einer Woche, wenn Platz ist und du sie nicht abgebrochen hast. Bei „Nie“ folgen sie nicht. Um alle Dateien einer Gruppe sofort zu laden, öffne dort „Dateien“.
 auto-fetch-never = Nie
 auto-fetch-up-to = Bis { $size }
 keep-once = Dateien nur einmal aufbewahren
-    .about = Sealpost löscht in allen Gruppen seine Kopien deiner gespeicherten Dateien und Originale nach 30 Tagen, ältere sofort.
-    .warning = Deine Datei ist dann die einzige auf diesem Computer. Wenn du sie verschiebst oder änderst, kann nur noch ein anderes Gerät sie liefern.
-    .not = Eine Kopie bleibt, wenn die Datei geändert wurde oder auf einem Wechseldatenträger, einer Netzwerkfreigabe oder in einem temporären Ordner liegt.
+    .about = Sealpost löscht in allen Gruppen seine eigene Kopie einer Datei nach 30 Tagen, eine ältere sofort, sofern du dieselbe Datei an einem sicheren Ort hast. Downloads ist keiner.
+    .warning = Deine Datei bleibt unberührt, ist dann aber die einzige auf diesem Computer. Wenn du sie verschiebst, änderst oder löschst, kann nur noch ein anderes Gerät sie liefern.
+    .not = Eine Kopie bleibt, wenn deine Datei geändert wurde oder in Downloads, in einem temporären Ordner, auf einem Wechseldatenträger oder einer Netzwerkfreigabe liegt.
     .title = Dateien nur einmal aufbewahren?
     .question = Dateien nur einmal aufbewahren und { $size } freigeben?
     .no = Kopien behalten
@@ -799,13 +800,18 @@ storage-copies = Kopien von Dateien: { $size }
 storage-freeable = Einsparbar: { $size }
 space-used = Sealposts Kopien von Dateien belegen { $size }.
 space-free = Platz schaffen …
-space-free-title = Sealposts Kopien von Dateien löschen?
-space-free-warning = Eine Datei lässt sich nur erneut herunterladen, solange das Relay oder ein anderes Gerät sie noch hat. Speichere zuerst, was du behalten willst.
-space-free-does = Die Kopien aller Gruppen werden von diesem Computer gelöscht. Nachrichten, Namen und Vorschaubilder bleiben.
+space-free-title = Sealposts Zweitkopien löschen?
+space-free-warning = Deine gespeicherten Dateien und deine Originale sind dann die einzigen auf diesem Computer. Wenn du eine davon verschiebst, änderst oder löschst, kann nur noch ein anderes Gerät sie liefern.
+space-free-does = Sealpost löscht in allen Gruppen seine eigene Kopie einer Datei, wenn es dieselbe Datei an einem sicheren Ort findet. Downloads ist keiner.
 space-free-not = Deine Originale und die Dateien, die du in einem Ordner gespeichert hast, bleiben unberührt.
-space-free-not-running = Was eine laufende Übertragung braucht, bleibt erhalten.
-space-free-go = Kopien löschen
+space-free-not-last = Alle anderen Kopien bleiben. Sie werden danach aufgelistet, und du kannst sie einzeln entfernen.
+space-free-go = Zweitkopien löschen
 space-freed = { $size } freigegeben.
+space-remaining = { $count ->
+    [one] 1 Kopie bleibt
+   *[other] { $count } Kopien bleiben
+}
+    .about = Jede ist vielleicht die letzte oder wird noch gebraucht. Die größten stehen oben.
 backup-no-files = Die Namen von Dateien und Fotos sind enthalten, ihr Inhalt nicht.
 backup-files-left-out = { $count ->
     [one] Eine Nachricht hat Dateien. Deren Inhalt ist nicht enthalten; speichere die, die du brauchst.
@@ -969,7 +975,11 @@ remove-strands = { $count ->
 }
 remove-not-erase = Die Nachrichten, die { $name } hat, behält es. Dort wird nichts gelöscht.
 remove-not-read = Nachrichten, die auf dem Relay schon auf das Gerät warten, kann es noch abholen.
-remove-not-files = Lade seine Dateien vorher herunter. Danach kommen sie nur noch von Geräten, die sie haben.
+remove-not-files = Was es fertig hochgeladen hat, bleibt auf den Relays abrufbar, die die Gruppe behält.
+remove-files-not-here = { $count ->
+    [one] 1 Nachricht hat Dateien, die nicht auf diesem Computer sind und die vielleicht nur { $name } hat. Lade sie zuerst herunter.
+   *[other] { $count } Nachrichten haben Dateien, die nicht auf diesem Computer sind und die vielleicht nur { $name } hat. Lade sie zuerst herunter.
+}
 remove-not-final = { $name } kann zurückkommen, mit einem neuen Kopplungscode.
 leave-group = Gruppe verlassen
 leave-title = „{ $group }“ verlassen?
@@ -2557,6 +2567,9 @@ error-file-refused-held-for-others = Das Relay ist voll mit Dateien für { $name
 error-file-unavailable = Die Dateien sind nicht auf diesem Gerät
     .why = Sie wurden nicht vollständig heruntergeladen, oder die Kopie wurde entfernt.
     .action = Lade sie zuerst herunter.
+error-file-unavailable-copy-needed = Die Kopie wurde nicht entfernt
+    .why = Ein unfertiges Hochladen oder Speichern braucht sie noch.
+    .action = Warte, bis es fertig ist, oder brich es ab. Versuche es dann noch einmal.
 error-file-unavailable-damaged = Die Dateien sind beschädigt
     .why = Ein Teil entspricht nicht dem, was das sendende Gerät signiert hat, und wurde verworfen.
     .action = Versuche es erneut. Scheitert auch das, bitte darum, sie noch einmal zu senden.

@@ -713,7 +713,8 @@ files-show-message = Show in the conversation
 files-remove = Remove copy
     .menu = Remove copy…
 files-remove-title = Remove this copy?
-files-remove-does = Sealpost deletes its copy on this computer. The message stays.
+files-remove-warning = This may be the last copy. Unless you have saved the files or still have the originals, they come back only if the relay or another device still has them.
+files-remove-does = Sealpost deletes its copy of { $name } on this computer, and makes no new one by itself. The message stays.
 spoken-image = Image { $name }, { $size }.
 spoken-folder = Folder { $name }, { $size }.
 spoken-file = { $count ->
@@ -778,13 +779,13 @@ delivery-upload = upload stopped
 detail-files-kept = The relay keeps the files until every device has downloaded them, or until { $moment } at the latest.
 message-delete-files = Sealpost’s copy of its files is deleted too, and an unfinished transfer is cancelled.
 auto-fetch = Download files automatically
-    .about = Sealpost keeps them encrypted on this computer. To download all of a group’s files, open Files in that group.
+    .about = Sealpost keeps them encrypted on this computer. Larger files follow after a week at the latest, if there is room and you haven’t cancelled them. With “Never”, they don’t. To download all of a group’s files at once, open Files in that group.
 auto-fetch-never = Never
 auto-fetch-up-to = Up to { $size }
 keep-once = Keep files only once
-    .about = In all groups, Sealpost deletes its copies of your saved files and originals after 30 days, and older ones at once.
-    .warning = Your file is then the only one on this computer. If you move or change it, only another device can supply it.
-    .not = A copy stays if the file has changed, or is on a removable drive, on a network share or in a temporary folder.
+    .about = In all groups, Sealpost deletes its own copy of a file after 30 days, or now if it is older, provided that you have the same file in a safe place. Downloads isn’t one.
+    .warning = Your file is never touched, but is then the only one on this computer. If you move, change or delete it, only another device can supply it.
+    .not = A copy stays if your file has changed, or is in Downloads, in a temporary folder, on a removable drive or on a network share.
     .title = Keep files only once?
     .question = Free { $size } by keeping files only once?
     .no = Keep the copies
@@ -795,13 +796,18 @@ storage-copies = Copies of files: { $size }
 storage-freeable = Can be freed: { $size }
 space-used = Sealpost’s copies of files take up { $size }.
 space-free = Free up space…
-space-free-title = Delete Sealpost’s copies of files?
-space-free-warning = You can download a file again only while the relay or another device still has it. Save what you want to keep first.
-space-free-does = The copies are deleted from this computer, in all groups. Messages, names and previews stay.
+space-free-title = Delete Sealpost’s spare copies?
+space-free-warning = The files that you saved and your originals are then the only ones on this computer. If you move, change or delete one, only another device can supply it.
+space-free-does = In all groups, Sealpost deletes its own copy of a file if it finds the same file in a safe place. Downloads isn’t one.
 space-free-not = Your originals and the files that you saved to a folder aren’t touched.
-space-free-not-running = What an unfinished transfer needs is kept.
-space-free-go = Delete copies
+space-free-not-last = All other copies stay. They are listed afterwards, and you can remove them one by one.
+space-free-go = Delete spare copies
 space-freed = Freed { $size }.
+space-remaining = { $count ->
+    [one] 1 copy stays
+   *[other] { $count } copies stay
+}
+    .about = Each may be the last one, or is still needed. The largest come first.
 backup-no-files = The names of files and photos are included, but their contents aren’t.
 backup-files-left-out = { $count ->
     [one] 1 message has files. Their contents aren’t included, so save the ones that you need.
@@ -965,7 +971,11 @@ remove-strands = { $count ->
 }
 remove-not-erase = { $name } keeps the messages it already has. Nothing is deleted there.
 remove-not-read = It may still download messages that are already waiting for it on the relay.
-remove-not-files = Download its files first. Afterwards they come only from devices that have them.
+remove-not-files = Its finished uploads stay available on the relays that the group keeps.
+remove-files-not-here = { $count ->
+    [one] 1 message has files that aren’t on this computer, and that only { $name } may have. Download them first.
+   *[other] { $count } messages have files that aren’t on this computer, and that only { $name } may have. Download them first.
+}
 remove-not-final = { $name } can join again with a new code.
 leave-group = Leave the group
 leave-title = Leave “{ $group }”?
@@ -2549,6 +2559,9 @@ error-file-refused-held-for-others = The relay is full of files for { $names }
 error-file-unavailable = The files aren’t on this device
     .why = They haven’t been downloaded completely, or the copy was removed.
     .action = Download them first.
+error-file-unavailable-copy-needed = The copy wasn’t removed
+    .why = An unfinished upload or save still needs it.
+    .action = Wait until that has finished, or cancel it. Then try again.
 error-file-unavailable-damaged = The files are damaged
     .why = A part of them isn’t what the sender signed, so it was discarded.
     .action = Try again. If that fails too, ask the sender to send them again.
@@ -2850,7 +2863,7 @@ issue-store-restored = This group’s data is older than its keys
 issue-store-repaired = This group’s data was damaged and has been repaired
     .why = Part of its file could not be read, perhaps because the disk is failing. What could be read was recovered; the old file was kept.
     .action = Check the disk. Others can send missing messages again.
-issue-no-room-for-files-sent = There is no room for a copy of files that you sent
+issue-no-room-for-files-sent = There is no room for a copy of files that you shared
     .why = Their originals may be the only lasting ones, because no other device has reported its download.
     .action = Keep the originals, or free some disk space: Sealpost then makes its copy within an hour.
 issue-no-room-for-files-received = There is no room to download files before the relay deletes them

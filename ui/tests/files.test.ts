@@ -79,6 +79,12 @@ describe("a file's card", () => {
     expect(await row(page, 19).getByTestId("file-name").textContent()).toMatch(/^<b>Invoice[^\u202e]*$/);
   });
 
+  it("names whom the files on a full relay wait for", async () => {
+    const page = await open(FILES);
+    await openGroup(page, "states");
+    expect(await row(page, 20).innerText()).toMatch(/full of files for \S?Attic, Jonas.*Download them there/s);
+  });
+
   itFull("does not withdraw an own transfer when its save is cancelled", async () => {
     const page = await open(FILES, { height: 4000 });
     await openGroup(page, "states");
@@ -159,15 +165,10 @@ describe("a group's files", () => {
 });
 
 describe("the settings", () => {
-  it("set the limit, and free space only after a warning", async () => {
+  it("set the limit of automatic downloads", async () => {
     const page = await open(FILES);
     await at(page, "settings").click();
     await at(page, "auto-fetch").selectOption({ label: "Never" });
     await expect.poll(() => sample(page, (app) => app.view.settings.autoFetchBytes)).toBe(0);
-    await at(page, "free-space").click();
-    expect(await at(page, "confirm").innerText()).toContain("only while the relay or another device");
-    await at(page, "confirm-go").click();
-    expect(await at(page, "space-freed").innerText()).toContain("7.6\u00a0MiB");
-    await expect.poll(() => at(page, "free-space").isDisabled()).toBe(true);
   });
 });

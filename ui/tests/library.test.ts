@@ -147,7 +147,9 @@ describe("the lists", () => {
     await row(page, "Tax return").getByText("Show in folder").click();
     await at(page, "files-panel").getByTestId("error").waitFor();
     await row(page, "Mietvertrag").getByTestId("files-menu").click();
-    await press("menu-file-remove", "confirm-go")(page);
+    await at(page, "menu-file-remove").click();
+    expect(await at(page, "confirm").innerText()).toMatch(/may be the last copy.*Mietvertrag/s);
+    await at(page, "confirm-go").click();
     await row(page, "Mietvertrag").getByText("Download").waitFor();
   });
 });

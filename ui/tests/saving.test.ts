@@ -129,7 +129,7 @@ describe("automatic saving", () => {
     const page = await open(`${ALBUM}5`);
     await at(page, "auto-save-offer").getByTestId("auto-save-choose").click();
     await gone(page, "auto-save-offer");
-    expect(await calls(page)).toEqual([["autoSave", { group: "devices", from: 2, keepOnce: true }]]);
+    expect(await calls(page)).toEqual([["autoSave", { group: "devices", from: 2 }]]);
     await at(page, "show-files").click();
     await at(page, "files-options").click();
     expect(await at(page, "auto-save-folder").innerText()).toBe("/home/anna/Pictures");
@@ -139,6 +139,17 @@ describe("automatic saving", () => {
     await at(page, "auto-save").click();
     await at(page, "auto-save-folder").waitFor();
     expect((await calls(page)).at(-1)).toEqual(["autoSave", { group: "devices", from: null }]);
+  });
+
+  it("never offers to keep files only once, wherever its folder is chosen", async () => {
+    const page = await open(`${ALBUM}2`);
+    await at(page, "auto-save-offer").waitFor();
+    expect(await at(page, "keep-once").count()).toBe(0);
+    for (const testid of ["auto-save-decline", "show-files", "files-options", "auto-save"])
+      await at(page, testid).click();
+    await at(page, "auto-save-folder").waitFor();
+    expect(await calls(page)).toEqual([["autoSave", { group: "devices", from: null }]]);
+    expect(await sample(page, (app) => app.view.keepOnce ?? null)).toBeNull();
   });
 
   it("isn't offered without files, nor again after a no", async () => {

@@ -37,12 +37,23 @@ const savedTo = (reason: string | null) => (page: Page) => {
   return play(page, "change", "devices", { autoSave: { folder: "/home/anna/Pictures/Phone", waiting: 0, trouble } });
 };
 
+export const freeSpace = after(press("settings", "free-space", "confirm-go"), shown("remaining-copies"), (page) =>
+  at(page, "remaining-copies").scrollIntoViewIfNeeded(),
+);
+/** Opens the dialog that removes the member whose files the group has. */
+export const removeAuthor = after(
+  press("show-members"),
+  (page) => at(page, "member").nth(1).locator("button").click(),
+  press("remove-member"),
+  shown("confirm"),
+);
+
 const everyHint = after(group("family"), attach, press("attach-more-folder"), shown("attachment-skipped"));
 
 export const fileScenes: Record<string, Scene> = {
   files: { address: FILES, tall: 1_500 },
-  "files-every-state": { address: FILES, tall: 3_600, gate: "all", go: group("states") },
-  "files-every-state-german": { address: `${FILES}&lang=de`, tall: 3_800, go: group("states") },
+  "files-every-state": { address: FILES, tall: 3_800, gate: "all", go: group("states") },
+  "files-every-state-german": { address: `${FILES}&lang=de`, tall: 4_000, go: group("states") },
   "files-right-to-left": { address: `${FILES}&lang=pseudo-rtl`, go: after(group("states"), press("show-files")) },
   "files-drop": {
     address: FILES,
@@ -108,11 +119,7 @@ export const fileScenes: Record<string, Scene> = {
     go: after(savedTo(null), press("show-files", "files-options"), shown("auto-save-folder")),
   },
   "files-auto-save-trouble": { address: `${ALBUM}2`, go: after(savedTo("folderMissing"), shown("auto-save-trouble")) },
-  "files-keep-once-offer": { address: `${ALBUM}2`, go: shown("keep-once") },
-  "files-keep-once-setup": {
-    address: `${ALBUM}2`,
-    go: after(press("auto-save-decline", "show-files", "files-options", "auto-save"), shown("auto-save-set-up")),
-  },
+  "files-auto-save-offer": { address: `${ALBUM}2`, go: shown("auto-save-offer") },
   "files-keep-once-question": {
     address: `${ALBUM}2`,
     go: after(savedTo(null), (page) => play(page, "set", { keepOnceOffer: 1.4 * 2 ** 30 }), shown("keep-once-yes")),
@@ -130,4 +137,8 @@ export const fileScenes: Record<string, Scene> = {
   "files-search": { address: FILES, go: search("img_") },
   "files-settings": { address: FILES, tall: 2_000, isVariant: true, go: press("settings") },
   "files-free-space": { address: FILES, go: dialog(null, "settings", "free-space") },
+  "files-remaining-copies": { address: FILES, go: freeSpace },
+  "files-remaining-copies-german": { address: `${FILES}&lang=de`, go: freeSpace },
+  "files-remove-copy": { address: FILES, go: after(freeSpace, (page) => at(page, "remove-copy").first().click()) },
+  "files-remove-member": { address: FILES, go: removeAuthor },
 };

@@ -16,8 +16,8 @@ const PRIMARY: Action[] = ["open", "show", "download", "save", "saveAs"];
 export class ItemActions {
   /** The conversation, where other errors appear, may be hidden behind the panel. */
   failure = $state.raw<AppError | null>(null);
-  /** The position of the message whose copy is about to be removed. */
-  removing = $state<number | null>(null);
+  /** The message whose copy is about to be removed. */
+  removing = $state.raw<FileMessage | null>(null);
 
   readonly #desk: Desk;
   readonly #library: Library;
@@ -86,7 +86,7 @@ export class ItemActions {
     );
     if (isObtainable(transfer)) items.push(this.#item("copy", t("copy"), () => saving.copy(group, message)));
     if (transfer.isKept && transfer.state === "done") {
-      const run = (): void => void (this.removing = message.position);
+      const run = (): void => void (this.removing = message);
       items.push({ id: "file-remove", label: t("files-remove.menu"), isDangerous: true, run });
     }
     return items;

@@ -1,4 +1,4 @@
-<!-- Asks before a member is removed, and says what becomes of its relay and its servers. -->
+<!-- Asks before a member is removed, and says what becomes of its files, its relay and its servers. -->
 <script lang="ts">
   import type { GroupView, MemberView, RemovalPreview } from "../bindings";
   import { useDesk } from "../desk";
@@ -46,6 +46,7 @@
 
 <ConfirmDialog
   title={t("remove-title", { name, group: groupName(group) })}
+  warning={preview.filesNotHere > 0 ? t("remove-files-not-here", { count: preview.filesNotHere, name }) : null}
   does={[
     t("remove-does-shut", { name }),
     t("remove-does-told"),

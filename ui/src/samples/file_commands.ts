@@ -3,12 +3,14 @@
 import type { Attached } from "../bindings/Attached";
 import type { AttachmentPreview } from "../bindings/AttachmentPreview";
 import type { FileChanges } from "../bindings/FileChanges";
+import type { FileSpace } from "../bindings/FileSpace";
 import type { GroupView } from "../bindings/GroupView";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { SentAttachments } from "../bindings/SentAttachments";
 import type { StorageView } from "../bindings/StorageView";
 import type { TransferView } from "../bindings/TransferView";
 import { type FileMessage, isFileMessage } from "../files/offer";
+import { isUnfinished } from "../files/status";
 import { addressOf } from "./addressing";
 import { type Args, refusal, type SampleState } from "./app";
 import { drawImage, fileMessage, item, kept } from "./files";
@@ -106,26 +108,30 @@ export class SampleFiles {
         const failure = refusal("file-unavailable", { kind: "cancelled" });
         change(this.#message(args).own ? { state: "failed", failure } : { state: "offered", savingTo: null })(args);
       },
-      remove_file_copy: change({ isKept: false, isReadable: false }),
-      ...this.#storageCommands(),
-      free_file_space: () => {
-        const freedBytes = this.#keptBytes();
-        for (const { id } of app.view.groups)
-          for (const { position } of this.#rows(id)) this.move(id, position, { isKept: false, isReadable: false });
-        return { usedBytes: 0, freedBytes };
+      remove_file_copy: (args: Args) => {
+        const { transfer } = this.#message(args);
+        if (!isUnfinished(transfer)) change({ isKept: false, isReadable: false })(args);
       },
+      ...this.#storageCommands(),
       set_auto_fetch: ({ bytes }: Args) =>
         app.set({ settings: { ...app.view.settings, autoFetchBytes: Number(bytes) } }),
       set_fetch_all: ({ group, on }: Args) => app.change(String(group), { fetchesAllFiles: on === true }),
     };
   }
 
-  /** Here a copy is due as soon as its files are saved. */
+  /** Here a copy is due as soon as its files are saved outside of Downloads. */
   #storageCommands() {
     const app = this.#app;
     const keptIn = (group: string) => this.#rows(group).filter(({ transfer }) => transfer.isKept);
-    const dueIn = (group: string) => keptIn(group).filter(({ transfer }) => transfer.saved.length > 0);
+    const dueIn = (group: string) =>
+      keptIn(group).filter(({ transfer }) => transfer.saved.some((path) => !path.startsWith(DOWNLOADS)));
     const size = (rows: FileMessage[]) => rows.reduce((sum, { bytes }) => sum + bytes, 0);
+    const dropDue = (): number => {
+      const before = this.#keptBytes();
+      for (const { id } of app.view.groups)
+        for (const { position } of dueIn(id)) this.move(id, position, { isKept: false });
+      return before - this.#keptBytes();
+    };
     return {
       storage: (): StorageView => ({
         keepOnce: app.view.keepOnce ?? null,
@@ -137,19 +143,22 @@ export class SampleFiles {
           freeableBytes: size(dueIn(id)),
         })),
       }),
-      set_keep_once: ({ on }: Args) => this.#setKeepOnce(on === true),
-      drop_due_copies: () => {
-        const before = this.#keptBytes();
-        for (const { id } of app.view.keepOnce === true ? app.view.groups : [])
-          for (const { position } of dueIn(id)) this.move(id, position, { isKept: false });
-        return before - this.#keptBytes();
+      set_keep_once: ({ on }: Args) => {
+        delete app.view.keepOnceOffer;
+        app.set({ keepOnce: on === true });
+      },
+      drop_due_copies: () => (app.view.keepOnce === true ? dropDue() : 0),
+      free_file_space: (): FileSpace => {
+        const freedBytes = dropDue();
+        const remaining = app.view.groups.flatMap(({ id: group, name: groupName }) =>
+          keptIn(group).map(({ position, items, itemCount, bytes }) => {
+            return { group, groupName, position, name: items[0]?.name ?? "", itemCount, bytes };
+          }),
+        );
+        remaining.sort((one, other) => other.bytes - one.bytes);
+        return { usedBytes: this.#keptBytes(), freedBytes, remaining, remainingCount: remaining.length };
       },
     };
-  }
-
-  #setKeepOnce(keepOnce: boolean): void {
-    delete this.#app.view.keepOnceOffer;
-    this.#app.set({ keepOnce });
   }
 
   #outsideCommands() {
@@ -168,9 +177,8 @@ export class SampleFiles {
         for (const position of positions as number[]) this.#save({ group, position }, "/home/anna/Pictures");
         return { saved: true };
       }),
-      choose_auto_save: recorded("autoSave", ({ group, keepOnce }) => {
+      choose_auto_save: recorded("autoSave", ({ group }) => {
         app.change(String(group), { autoSave: { folder: "/home/anna/Pictures", waiting: 0, trouble: null } });
-        if (typeof keepOnce === "boolean") this.#setKeepOnce(keepOnce);
       }),
       stop_auto_save: ({ group }: Args) => {
         const changed: GroupView = app.group(group);

@@ -131,6 +131,7 @@ export function filesInEveryState(group: GroupView, nowMs: number): FileMessage[
     own,
     transfer: { state: "failed", failure: { code, args: { kind } } },
   });
+  const heldForOthers: AppError = { code: "file-refused", args: { kind: "heldForOthers", names: "Attic, Jonas" } };
   return messages(group, nowMs, [
     { items: video, own: true, transfer: { state: "uploading", isReadable: true, bytesPerSecond: 11.5 * MB } },
     { items: video, transfer: { state: "downloading", bytesPerSecond: 48 * MB } },
@@ -151,6 +152,7 @@ export function filesInEveryState(group: GroupView, nowMs: number): FileMessage[
     { items: [item("Notes.txt", 812), item("Scans/", 88 * MB), item("backup.tar.gz", 310 * MB)], itemCount: 12 },
     { items: [item("تقرير السنة.pdf", 2 * MB)], transfer: kept },
     { items: [item(`<b>Invoice.pdf${" of the allotment gardeners".repeat(4)}\u202egpj.exe`, MB)], transfer: kept },
+    { items: video, own: true, transfer: { state: "waiting", wait: "relayFull", failure: heldForOthers } },
   ]);
 }
 

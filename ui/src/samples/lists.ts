@@ -68,8 +68,8 @@ const issues: [string, IssueAction, string | null][] = [
   ["handlerGaveUp", "dismiss", null],
   ["idReused", "dismiss", null],
   ["sendFailed.malformed", "retry", "مرحبا، هل وصلت الرسالة؟"],
-  ["sendFailed.expired", "retry", "The keys are under the blue pot."],
-  ["sendFailed.tooLarge", "copyText", "Minutes of the annual meeting, with all appendices …"],
+  ["noRoomForFiles.sent", "dismiss", "Wedding.mkv (2.3 GiB)"],
+  ["noRoomForFiles.received", "dismiss", "Holiday 2026/ (4.1 GiB)"],
   ["ofTheFuture", "dismiss", null],
 ];
 

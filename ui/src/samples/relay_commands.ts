@@ -122,6 +122,9 @@ function previewRemoval(app: SampleState, args: Args): RemovalPreview {
     dropping: outcome(all),
     keeping: outcome(hosted),
     canStandIn: standIn === "off",
+    filesNotHere: app
+      .rows(args["group"])
+      .filter((row) => row.kind === "files" && row.authorId === args["member"] && !row.transfer.isReadable).length,
   };
 }
 

@@ -3,14 +3,12 @@
   import { isWrittenHere } from "../../authors";
   import type { GroupView, MessageView } from "../../bindings";
   import { useDesk } from "../../desk";
-  import { keepOnceChoice } from "../../files/keep_once";
   import { isFileMessage } from "../../files/offer";
   import { canWrite } from "../../groups";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
-  import KeepOnceSwitch from "./KeepOnceSwitch.svelte";
 
   interface Props {
     group: GroupView;
@@ -23,8 +21,6 @@
   const { api } = desk;
   const isUndecided = $derived(canWrite(group) && group.autoSave === undefined && group.autoSaveDeclined !== true);
   const newest = $derived(isUndecided ? messages.findLast(wouldBeSaved) : undefined);
-  const asksKeepOnce = $derived(newest !== undefined && keepOnceChoice(desk.view) === null);
-  let keepOnce = $state(true);
 
   function wouldBeSaved(message: MessageView): boolean {
     return (
@@ -38,10 +34,9 @@
   /** Begins with the file or the album that prompted the offer, not with the whole history. */
   async function choose(): Promise<void> {
     const [id, position] = [group.id, newest?.position];
-    const choice = asksKeepOnce ? { keepOnce } : {};
     desk.trouble = await attempt(async () => {
       const [first = null] = position === undefined ? [] : await api.albumPositions({ group: id, position });
-      await api.chooseAutoSave({ group: id, from: first, ...choice });
+      await api.chooseAutoSave({ group: id, from: first });
     });
   }
 
@@ -64,7 +59,7 @@
 {:else if newest !== undefined}
   <div class="notice" data-testid="auto-save-offer">
     <p>{t("auto-save-offer")}</p>
-    {#if !asksKeepOnce}{@render chooser()}{/if}
+    {@render chooser()}
     <button
       type="button"
       class="icon-button"
@@ -75,13 +70,6 @@
     >
       <Icon name="close" />
     </button>
-    {#if asksKeepOnce}
-      <!-- The switch comes first, so that nobody reaches the button without passing its warning. -->
-      <div class="choice">
-        <KeepOnceSwitch on={keepOnce} onchange={(on) => (keepOnce = on)} />
-        {@render chooser()}
-      </div>
-    {/if}
   </div>
 {/if}
 
@@ -103,15 +91,6 @@
     margin-top: 0.5rem;
     padding-block: 0.25rem;
     padding-inline: 1rem 0.375rem;
-  }
-
-  .choice {
-    display: grid;
-    flex-basis: 100%;
-    justify-items: end;
-    gap: 0.25rem;
-    padding-block-end: 0.375rem;
-    padding-inline-end: 0.625rem;
   }
 
   p {

@@ -3,6 +3,7 @@
   import { onMount, tick, untrack } from "svelte";
   import type { GroupView } from "../../bindings";
   import { useDesk } from "../../desk";
+  import { offerTitle } from "../../files/offer";
   import { canWrite } from "../../groups";
   import { ItemActions } from "../../library/actions.svelte";
   import { Devices } from "../../library/devices";
@@ -10,9 +11,9 @@
   import { Library } from "../../library/library";
   import { formatNumber, t } from "../../text";
   import { isStrayTyping } from "../../text_input";
-  import ConfirmDialog from "../ConfirmDialog.svelte";
   import Empty from "../Empty.svelte";
   import ErrorText from "../ErrorText.svelte";
+  import RemoveCopy from "../files/RemoveCopy.svelte";
   import Icon from "../Icon.svelte";
   import Panel from "../Panel.svelte";
   import Tabs from "../Tabs.svelte";
@@ -227,14 +228,10 @@
   </Panel>
 {/if}
 {#if actions.removing !== null}
-  {const position = $derived(actions.removing)}
-  <ConfirmDialog
-    title={t("files-remove-title")}
-    warning={t("space-free-warning")}
-    does={[t("files-remove-does")]}
-    doesNot={[t("space-free-not")]}
-    confirm={t("files-remove")}
-    run={() => desk.api.removeFileCopy({ group: id, position })}
+  <RemoveCopy
+    group={id}
+    position={actions.removing.position}
+    name={offerTitle(actions.removing)}
     onclose={() => (actions.removing = null)}
   />
 {/if}

@@ -1,7 +1,7 @@
 <!-- What takes the space in each group, and the two ways to free some. -->
 <script lang="ts">
   import { onMount } from "svelte";
-  import type { AppError, GroupStorage } from "../../bindings";
+  import type { AppError, FileSpace, GroupStorage, RemainingCopy } from "../../bindings";
   import { useDesk } from "../../desk";
   import { keepOnceChoice } from "../../files/keep_once";
   import { joinFacts } from "../../files/offer";
@@ -9,8 +9,9 @@
   import { attempt } from "../../state.svelte";
   import { formatBytes, t } from "../../text";
   import ConfirmDialog from "../ConfirmDialog.svelte";
-  import KeepOnceSwitch from "../files/KeepOnceSwitch.svelte";
   import Notice from "../Notice.svelte";
+  import Switch from "../Switch.svelte";
+  import RemainingCopies from "./RemainingCopies.svelte";
   import Section from "./Section.svelte";
 
   const desk = useDesk();
@@ -18,6 +19,9 @@
   /** Null while the app measures them or drops copies. */
   let groups = $state.raw<GroupStorage[] | null>(null);
   let freedBytes = $state<number | null>(null);
+  /** What freeing space has left. */
+  let left = $state.raw<FileSpace | null>(null);
+  let freeButton = $state<HTMLElement>();
   let asking = $state<"keepOnce" | "free" | null>(null);
   let failure = $state.raw<AppError | null>(null);
 
@@ -41,12 +45,22 @@
 
   async function keepOnce(): Promise<void> {
     await api.setKeepOnce({ on: true });
+    left = null;
     // Hashing a year of photos takes minutes, so the dialog doesn't wait for it.
     void measure(api.dropDueCopies);
   }
 
-  async function freeAll(): Promise<void> {
-    await measure(async () => (await api.freeFileSpace()).freedBytes);
+  async function freeDuplicates(): Promise<number> {
+    left = await api.freeFileSpace();
+    return left.freedBytes;
+  }
+
+  function forget(copy: RemainingCopy): void {
+    if (left === null) return;
+    const remaining = left.remaining.filter((one) => one !== copy);
+    left = { ...left, remaining, remainingCount: left.remainingCount - 1 };
+    freeButton?.focus({ preventScroll: true });
+    void measure(() => Promise.resolve(copy.bytes));
   }
 
   function factsOf(group: string): string {
@@ -62,7 +76,13 @@
 </script>
 
 <Section title={t("storage-title")} {failure} testid="settings-storage">
-  <KeepOnceSwitch on={keepOnceChoice(desk.view) === true} onchange={switchKeepOnce} />
+  <Switch
+    on={keepOnceChoice(desk.view) === true}
+    label={t("keep-once")}
+    hint="{t('keep-once.about')} {t('keep-once.warning')}"
+    onchange={switchKeepOnce}
+    testid="keep-once"
+  />
   <!-- The rows are there before their figures, so that the sections below don't move. -->
   <ul>
     {#each desk.view?.groups ?? [] as group (group.id)}
@@ -75,6 +95,7 @@
   <div class="row">
     <p data-testid="space-used">{usedBytes === null ? "" : t("space-used", { size: formatBytes(usedBytes) })}</p>
     <button
+      bind:this={freeButton}
       type="button"
       class="button"
       disabled={usedBytes === 0}
@@ -90,6 +111,9 @@
       onclose={() => (freedBytes = null)}
       testid="space-freed"
     />
+  {/if}
+  {#if left !== null && left.remainingCount > 0}
+    <RemainingCopies copies={left.remaining} count={left.remainingCount} onremoved={forget} />
   {/if}
 </Section>
 {#if asking === "keepOnce"}
@@ -107,9 +131,9 @@
     title={t("space-free-title")}
     warning={t("space-free-warning")}
     does={[t("space-free-does")]}
-    doesNot={[t("space-free-not"), t("space-free-not-running")]}
+    doesNot={[t("space-free-not"), t("space-free-not-last")]}
     confirm={t("space-free-go")}
-    run={freeAll}
+    run={() => Promise.resolve(void measure(freeDuplicates))}
     onclose={() => (asking = null)}
   />
 {/if}
