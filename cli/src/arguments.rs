@@ -129,8 +129,9 @@ pub(crate) enum Command {
     Files(Files),
     /// Print what takes the space in the profile, or choose to keep each file only once.
     Storage {
-        /// Delete the profile's copy of a file after 30 days, or at once if it is older, if the saved
-        /// file or your original is unchanged. That file is then the only one on this computer.
+        /// Delete Sealpost's own copy of a file after 30 days if the file that you saved or sent is
+        /// unchanged and in a safe place, which Downloads isn't. Your file is never touched, and is
+        /// then the only one on this computer.
         #[arg(long, value_name = "SWITCH")]
         keep_once: Option<Switch>,
     },

@@ -28,7 +28,7 @@ use serde_json::{Value, json};
 pub(crate) use self::devices::DeviceReport;
 pub(crate) use self::diagnosis::DiagnosisReport;
 pub(crate) use self::files::{
-    TransferReport, awaited_member, progress_text, size_text, wait_cause,
+    TransferReport, awaited_member, progress_text, room_held_for, size_text, wait_cause,
 };
 pub(crate) use self::group_diagnosis::GroupDiagnosisReport;
 use self::history::NoteReport;
@@ -37,7 +37,7 @@ pub(crate) use self::messages::ReceiptReport;
 pub(crate) use self::phones::{PhoneReport, SharingReport};
 pub(crate) use self::protection::ProtectionReport;
 pub(crate) use self::relays::{RelayList, endpoints};
-pub(crate) use self::storage::{GroupStorageReport, StorageReport};
+pub(crate) use self::storage::{FreedReport, GroupStorageReport, StorageReport};
 use crate::arguments::Lifetime;
 use crate::output::to_json;
 use crate::texts::{self, Fields, issue_text, junk_text};
@@ -293,10 +293,7 @@ pub(crate) enum Report {
         path: String,
         already: bool,
     },
-    FilesFreed {
-        freed_bytes: u64,
-        used_bytes: u64,
-    },
+    FilesFreed(FreedReport),
     GroupStorage(GroupStorageReport),
     Storage(StorageReport),
     /// A delivery issue as it is raised.
@@ -612,6 +609,8 @@ pub(crate) struct IssueReport {
     issue: String,
     at_ms: u64,
     message_id: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    position: Option<u64>,
     /// The version that a held blob names.
     #[serde(skip_serializing_if = "Option::is_none")]
     version: Option<u64>,
@@ -699,10 +698,7 @@ impl Report {
                 seconds, kept_by, ..
             } => json!({ "lifetime": seconds.map(lifetime_text), "keepers": names(kept_by) }),
             Self::MemberChange { number, .. } => json!({ "lifetime": number.map(lifetime_text) }),
-            Self::FilesFreed {
-                freed_bytes,
-                used_bytes,
-            } => json!({ "freed": size_text(*freed_bytes), "used": size_text(*used_bytes) }),
+            Self::FilesFreed(report) => report.text_fields(),
             Self::GroupStorage(report) => report.text_fields(),
             Self::Storage(report) => report.text_fields(),
             Self::Membership { hash, .. } => json!({ "hash": hash.get(..16) }),
@@ -757,6 +753,7 @@ impl From<IssueView> for Report {
             },
             at_ms: issue.at_ms,
             message_id: issue.message_id,
+            position: issue.position,
         })
     }
 }

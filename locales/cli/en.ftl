@@ -93,7 +93,10 @@ transfer-wait = { $wait ->
            *[no] The sender hasn't uploaded the rest yet
         }
         [phone] The phone hasn't delivered the rest yet
-        [relayFull] The relay has no room for it
+        [relayFull] { $has_room_held_for ->
+            [yes] The relay is full of files for { $room_held_for }
+           *[no] The relay has no room for it
+        }
         [relayStorage] The relay answers, but its file storage isn't working; if this lasts, tell its operator
         [diskFull] This computer's disk is full
         [notRegistered] This device isn't registered on the private relay
@@ -189,6 +192,8 @@ question-public_servers = This link uses the Magic Wormhole project's public ser
 question-phone-digits = Does the phone show the same six digits?
 question-relay = Connect to this relay?
 question-remove = Remove this device from the group? It keeps what it has, and gets nothing more.
+question-remove_copy = Delete this copy?
+question-remove_with_files = Remove this device from the group, although you may lose these files? It keeps what it has, and gets nothing more.
 question-send_file = A file or folder has this name. Send its contents instead of the name?
 question-unpair = End this link? Its keys and its unsent messages are deleted.
 question-unpair-phone = Unpair this phone? It gets nothing more, and erases its messages when it next connects.
@@ -251,7 +256,12 @@ note-not-fetched = New messages couldn't be fetched, so there may be newer files
        *[no] The relay did not answer in time.
     }
 note-not-caught-up = The waiting messages couldn't all be fetched in 30 seconds. If a member was removed meanwhile, it may still get what you send now. Run `sealpost tail` to fetch the rest.
-note-keep-once-warning = Copies older than 30 days are deleted now, and the others at that age. A file that you saved or sent is then the only copy on this computer. If you move, change or delete it, Sealpost can get it back only from another device that still has it.
+note-keep-once-warning = Sealpost deletes its own copy of a file after 30 days, or now if it is older, provided that the file that you saved or sent is unchanged and in a safe place. Downloads isn't one. Your file is never touched, but is then the only one on this computer: if you move, change or delete it, only another device can supply it.
+note-keep-originals = { $state ->
+        [done] There was no room for a copy in the profile, so keep the originals. The app and `sealpost daemon` make the copy once there is room.
+       *[other] The profile has no complete copy of transfer { $position } yet, so keep the originals unchanged until it is finished.
+    }
+note-maybe-last-copy = This may be the last copy of these files. Unless you have saved them or still have the originals, they come back only if the relay or another device still has them.
 note-nothing-to-resume = No transfer is interrupted or paused.
 note-transfer-waiting = Transfer { $position } is waiting. { transfer-wait }.
 note-held = { -held } { -held-action }
@@ -279,6 +289,10 @@ note-removal-drops-relay = The group will stop using the relay on { $name }.
 note-removal-drops-servers = The group will stop using the relays that came from { $name }: { $servers }. Pass --keep-servers to keep them.
 note-removal-strands = These members may be too old to follow to another relay, and then get nothing until they are updated: { $stranded }.
 note-removal-leaves-no-relay = No relay will be left that is known to work. Add a server first with `sealpost group relays add`, or pass --stand-in to use this computer's relay.
+note-removal-risks-files = { $files ->
+        [one] 1 message has files
+       *[other] { $files } messages have files
+    } that aren't on this computer, and that only { $name } may have. Save them first: `sealpost files` lists them as not downloaded.
 note-standing-in = This computer's relay serves the group only while the app or `sealpost daemon` runs.
 note-relay-proxied = The relay was reached through the proxy.
 note-relay-websocket = The relay's own ports can't be reached from here, so its sessions use WebSocket on port 443.
@@ -712,6 +726,9 @@ report-transfer =
         [sent] uploaded{ $has_downloaders ->
             [yes] ; downloaded by { $downloaders }
            *[no] {""}
+        }{ $is_kept ->
+            [no] ; no copy in the profile
+           *[yes] {""}
         }
         [alone] not uploaded: no other computer was in the group
         [kept] downloaded; `sealpost save { $position }` saves it
@@ -735,12 +752,25 @@ report-auto-save = { $has_folder ->
         [yes] While the daemon or the app runs, new files are saved in { $folder }
        *[no] Files aren't saved automatically
     }
-report-files-freed = Freed { $freed }. Unfinished transfers take { $used }.
+report-files-freed = Freed { $freed }. The remaining copies take { $used }.{ $dropped_duplicates ->
+        [yes] {"\u000A"}The files that you saved or sent weren't touched. Where a copy went, they are now the only ones on this computer.
+       *[no] {""}
+    }{ $copies_count ->
+        [0] {""}
+       *[other] {"\u000A"}These stay, because each may be the last one or is still needed:{ $copies }{ $unlisted ->
+            [0] {""}
+           *[other] {"\u000A  "}and { $unlisted } more
+        }{"\u000A"}`sealpost files free POSITION --group NAME` deletes one of them.
+    }
+report-files-freed-copies = {"\u000A  "}{ $group }, position { $position }: { $name }{ $others ->
+        [0] {""}
+       *[other] {" "}and { $others } more
+    } ({ $size })
 report-group-storage = { $name }: messages { $messages }, copies of files { $files }{ storage-freeable }
 report-storage = Total: messages { $messages }, copies of files { $files }{ storage-freeable }
     .status = { $keep_once ->
         [yes] Files are kept once. Freed { $freed }.
-       *[no] `sealpost storage --keep-once on` deletes the copies of saved and sent files after 30 days, and older ones at once.
+       *[no] `sealpost storage --keep-once on` deletes Sealpost's own copy of a file after 30 days if you have that file in a safe place. Your files are never touched.
     }
 storage-freeable = { $freeable_bytes ->
         [0] {""}
@@ -770,7 +800,10 @@ report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $issue ->
         [memberMissed] { $name } has missed messages.{ member-missed } Send again what still matters.
        *[other] { $explained }
     }{ $has_message_id ->
-        [yes] {"\u000A    "}{ $message_id }
+        [yes] {"\u000A    "}{ $message_id }{ $has_position ->
+            [yes] , position { $position }
+           *[no] {""}
+        }
        *[no] {""}
     }{ $has_from_at_ms ->
         [yes] {"\u000A    "}{ $from_at_ms } to { $until_at_ms }
@@ -1490,7 +1523,10 @@ error-relay-no-files =
 error-relay-too-old-for-files =
     .action = Ask its operator to update it, or move the group with `sealpost group relay`.
 error-relay-files-full = The relay has no room for the files.
-    .why = Its space for files, or this group's share of it, is used up.
+    .why = { $has_room_held_for ->
+            [yes] It is full of files for { $room_held_for }.
+           *[no] Its space for files, or this group's share of it, is used up.
+        }
     .action = Wait until the others have downloaded earlier files, or ask its operator for more space; { then-retry }.
 error-relay-files-not-registered = The relay doesn't take files from this device.
     .why = It is private, and this device isn't registered there.
@@ -1513,6 +1549,8 @@ error-transfer-cancelled = { the-transfer } was cancelled.
             [yes] If the files are still needed, they have to be sent again.
            *[no] `sealpost save { $position }` starts it again.
         }
+error-copy-needed =
+    .action = Let it finish with `sealpost files resume { $position }`, or give it up with `sealpost files cancel { $position }`. Then try again.
 error-transfer-damaged = { the-transfer } is damaged.
 error-transfer-expired = { the-transfer } has expired.
 error-transfer-released = { the-transfer } is no longer on the relay.

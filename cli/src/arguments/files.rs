@@ -113,6 +113,13 @@ pub(crate) enum FilesCommand {
         /// Its position in `files`.
         position: u64,
     },
-    /// Delete the profile's encrypted copies, in all groups; only members may still have them.
-    Free,
+    /// Delete the profile's copies of files that are also in a safe place, in all groups, and list
+    /// the others.
+    Free {
+        /// Delete only the copy at this position in `files`, even if it is the last one.
+        position: Option<u64>,
+        /// Do it without asking: for scripts.
+        #[arg(long, requires = "position")]
+        yes: bool,
+    },
 }

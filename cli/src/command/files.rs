@@ -4,6 +4,7 @@ pub(super) mod auto_save;
 pub(super) mod changes;
 mod direct;
 mod follow;
+mod free;
 mod route;
 pub(super) mod save;
 pub(super) mod save_all;
@@ -46,13 +47,10 @@ pub(super) async fn run(cli: &Invocation, args: &Files) -> Result<(), Failure> {
         Some(FilesCommand::Resume { position, wait }) => {
             resume(&group().await?, position, &mut Limit::new(wait)).await
         }
-        Some(FilesCommand::Free) => {
-            let space = cli.api().await?.free_file_space().await?;
-            cli.output.print(Report::FilesFreed {
-                freed_bytes: space.freed_bytes,
-                used_bytes: space.used_bytes,
-            })
-        }
+        Some(FilesCommand::Free { position, yes }) => match position {
+            Some(position) => free::one(&group().await?, position, yes).await,
+            None => free::duplicates(cli).await,
+        },
     }
 }
 

@@ -59,8 +59,14 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
     };
     cli.output
         .print(report(&view, &member, ProtectionReport::default(), false))?;
-    warn_of_dropped_relays(&group, &member, args).await?;
-    Question::new("remove")
+    let preview = group.api.removal_preview(member_args(&group, &member.id));
+    let preview = preview.await?;
+    let mut question = Question::new("remove");
+    if preview.files_not_here > 0 {
+        question.id = "remove_with_files";
+    }
+    warn_of_losses(&group, &member, preview, args);
+    question
         .confirm(args.confirmed.yes, &mut None, cli.output)
         .await?;
     let removal = view::RemoveMember {
@@ -81,14 +87,13 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
     })
 }
 
-/// Prints which relays the group would lose with `member`, and who would be left without one.
-async fn warn_of_dropped_relays(
+/// Prints which relays and files the group could lose with `member`, and who would have no relay.
+fn warn_of_losses(
     group: &OpenGroup<'_>,
     member: &MemberView,
+    preview: view::RemovalPreview,
     args: &Remove,
-) -> Result<(), Error> {
-    let preview = group.api.removal_preview(member_args(group, &member.id));
-    let preview = preview.await?;
+) {
     let outcome = if args.keep_servers {
         preview.keeping
     } else {
@@ -98,6 +103,7 @@ async fn warn_of_dropped_relays(
         "name": member.name,
         "servers": preview.servers.join(", "),
         "stranded": outcome.stranded.join(", "),
+        "files": preview.files_not_here,
     });
     for (applies, note) in [
         (preview.hosts_relay, "removal-drops-relay"),
@@ -111,12 +117,12 @@ async fn warn_of_dropped_relays(
             "removal-leaves-no-relay",
         ),
         (args.stand_in, "standing-in"),
+        (preview.files_not_here > 0, "removal-risks-files"),
     ] {
         if applies {
             group.output.note(note, &fields);
         }
     }
-    Ok(())
 }
 
 /// Fails for a device that is outside the group, because its empty member list explains nothing.

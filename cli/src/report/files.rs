@@ -54,6 +54,9 @@ pub(crate) struct TransferReport {
     saving_to: Option<String>,
     /// The name of the member that was asked to upload the files again.
     waiting_for: Option<String>,
+    /// The names of the members for which a full relay holds files, separated by commas.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    room_held_for: Option<String>,
     /// The ids of the recipients that have downloaded this device's files.
     downloaded_by: Vec<String>,
     #[serde(skip)]
@@ -89,6 +92,7 @@ impl TransferReport {
             files: files.into(),
             state: transfer.state,
             waiting_for: awaited_member(&transfer),
+            room_held_for: room_held_for(&transfer),
             downloaded_by,
             wait: transfer.wait,
             failure: failure.map(|failure| failure.code),
@@ -115,11 +119,17 @@ pub(crate) fn wait_cause(transfer: &TransferView) -> Option<Value> {
 
 /// The name of the member that was asked to upload the files again, while it is waited for.
 pub(crate) fn awaited_member(transfer: &TransferView) -> Option<String> {
-    let cause = transfer
-        .failure
-        .as_ref()
-        .filter(|cause| cause.reason == "awaitedMember")?;
-    json!(cause.args)["name"].as_str().map(str::to_owned)
+    cause_argument(transfer, "awaitedMember", "name")
+}
+
+/// The names of the members for which a full relay holds files, while an upload waits for room.
+pub(crate) fn room_held_for(transfer: &TransferView) -> Option<String> {
+    cause_argument(transfer, "heldForOthers", "names")
+}
+
+fn cause_argument(transfer: &TransferView, reason: &str, name: &str) -> Option<String> {
+    let cause = transfer.failure.as_ref().filter(|it| it.reason == reason)?;
+    json!(cause.args)[name].as_str().map(str::to_owned)
 }
 
 /// Selects the sentence for a transfer's state.

@@ -17,7 +17,7 @@ use crate::interrupt::interrupted;
 use crate::open_group::OpenGroup;
 use crate::output::Output;
 use crate::progress::Progress;
-use crate::report::{awaited_member, progress_text, wait_cause};
+use crate::report::{awaited_member, progress_text, room_held_for, wait_cause};
 
 /// Without `--wait`, how long an absent sender or a lost connection may hold a transfer up.
 const STALL_TIMEOUT: Duration = Duration::from_secs(30);
@@ -82,7 +82,14 @@ impl Display {
     pub(super) fn show(&mut self, transfer: &TransferView) -> bool {
         let (position, member) = (self.position, awaited_member(transfer));
         let fields = wait_cause(transfer)
-            .map(|wait| json!({ "wait": wait, "position": position, "waiting_for": member }))
+            .map(|wait| {
+                json!({
+                    "wait": wait,
+                    "position": position,
+                    "waiting_for": member,
+                    "room_held_for": room_held_for(transfer),
+                })
+            })
             .filter(|fields| !self.noted.contains(fields));
         if let Some(fields) = &fields {
             self.output.note("transfer-waiting", fields);
@@ -198,4 +205,5 @@ fn unfinished(transfer: &TransferView, exit: Exit) -> Failure {
     failure
         .with("wait", wait)
         .with("waiting_for", awaited_member(transfer))
+        .with("room_held_for", room_held_for(transfer))
 }

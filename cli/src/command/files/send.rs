@@ -66,10 +66,13 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     }
     super::changes::note(&group, sent.position).await?;
     if outbox.is_held {
+        note_missing_copy(&group, sent.position).await;
         return note_held(args.wait, cli.output);
     }
     let is_done = |transfer: &TransferView| transfer.state == TransferState::Done;
-    follow(&group, sent.position, &mut limit, is_done).await?;
+    let followed = follow(&group, sent.position, &mut limit, is_done).await;
+    note_missing_copy(&group, sent.position).await;
+    followed?;
     if stays_here(&group, args, &outbox, &sent.id).await? {
         return Ok(());
     }
@@ -80,6 +83,17 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     match limit.deadline.filter(|_| args.delivered) {
         Some(until) => wait_for_receipts(&group, &sent.id, until, &mut limit.interrupt).await,
         None => Ok(()),
+    }
+}
+
+/// Tells the user to keep the originals, if the command ends before the profile has a copy of them.
+async fn note_missing_copy(group: &OpenGroup<'_>, position: u64) {
+    if let Ok(transfer) = group.api.file_status(group.at(position)).await
+        && !transfer.is_kept
+        && transfer.state != TransferState::Failed
+    {
+        let fields = json!({ "position": position, "state": transfer.state });
+        group.output.note("keep-originals", &fields);
     }
 }
 
