@@ -24,7 +24,7 @@ use tempfile::TempDir;
 
 use crate::program::{Ended, Running, paired_with_ports, program, relay_on, settle};
 
-/// Above the size up to which files are copied into the profile, on either side.
+/// Above the size up to which files are copied before their upload, and downloaded at once.
 const LARGE_BYTES: usize = 26 << 20;
 
 /// The profiles `host` and `guest` in one group.
@@ -123,6 +123,12 @@ impl Pair {
         let mut names: Vec<_> = children.map(Result::unwrap).map(name).collect();
         names.sort();
         names
+    }
+
+    /// Puts the host's copies on a disk that is smaller than the reserve which a large one leaves.
+    #[cfg(target_os = "linux")]
+    fn deny_host_large_copies(&self) -> mounts::Mount {
+        mounts::Mount::tmpfs("size=200m,mode=700", &self.path("host/files"))
     }
 
     /// Leaves a large upload queued and not begun, with the relay running. Returns its position.
@@ -268,9 +274,14 @@ fn unfinished_upload_holds_back_no_text_and_is_resumed() {
     assert!(fs::read(pair.path("out/large.bin")).unwrap() == content);
 }
 
+#[cfg(target_os = "linux")]
 #[test]
-fn source_that_vanishes_or_changes_stops_the_upload() {
+fn source_without_a_copy_that_vanishes_or_changes_stops_the_upload() {
+    if !mounts::may_mount() {
+        return;
+    }
     let mut pair = Pair::new();
+    let _disk = pair.deny_host_large_copies();
     let position = pair.queue_large(&numbers(LARGE_BYTES));
     let resume = ["files", "resume", &position, "--wait", "120"];
     fs::remove_file(pair.path("large.bin")).unwrap();
@@ -318,7 +329,7 @@ fn cancelled_save_does_not_report_the_paths_of_an_earlier_one() {
         assert_eq!(pair.succeed("guest", &save)[0]["already"], false);
         fs::remove_file(pair.path("out/a.txt")).unwrap();
     }
-    pair.succeed("guest", &["files", "free"]);
+    pair.succeed("guest", &["files", "free", &position, "--yes"]);
     pair.relay = None;
     let mut saving = pair.command("guest", &save);
     let saving = saving.arg("--json").stdout(Stdio::piped());

@@ -237,7 +237,10 @@ async fn file_stays_on_the_relay_unless_its_author_can_supply_it() {
     assert!(scene.upload("laptop", "first", "30"));
     scene.later = "+2d";
     assert!(scene.upload("laptop", "second", "30"));
-    scene.text("laptop", &["files", "free"]);
+    let listed = scene.text("laptop", &["--json", "files"]);
+    let second: Value = serde_json::from_str(listed.lines().nth(1).unwrap()).unwrap();
+    let position = second["position"].to_string();
+    scene.text("laptop", &["files", "free", &position, "--yes"]);
     std::fs::remove_file(scene.path("second")).unwrap();
     assert!(!scene.upload("laptop", "third", "2"));
     scene.save("desk", "second");

@@ -257,6 +257,8 @@ fn saved_files_are_included_unless_they_have_changed_or_are_gone() -> anyhow::Re
             .old
             .run_well(&["save", position, "--to", &saved.to_string_lossy()])?;
     }
+    // The host hasn't downloaded the photo, so its copy goes only by name.
+    scene.old.run_well(&["files", "free", "1", "--yes"])?;
     scene.old.run_well(&["files", "free"])?;
     // The change is in the second chunk, so the first is in the backup before it is noticed.
     let mut bytes = fs::read(saved.join("changed"))?;

@@ -187,7 +187,7 @@ impl Scene {
         sending.terminate().map(drop)
     }
 
-    /// Writes a large file, a folder, or a file that is small enough to be kept in both profiles.
+    /// Writes a large file, a folder, or a file that is small enough to be downloaded at once.
     /// Returns its path and its size on the wire.
     fn write_source(&mut self, folder: &Path) -> anyhow::Result<(PathBuf, u64)> {
         self.transfers += 1;

@@ -152,7 +152,12 @@ fn automatic_save_creates_no_links_or_executable_files() {
 
 #[test]
 fn grown_log_arrives_at_its_scanned_length_and_a_rewritten_one_is_named() {
+    if !mounts::may_mount() {
+        return;
+    }
     let mut pair = Pair::new();
+    // Only a file without a copy is read again when its upload resumes.
+    let _disk = pair.deny_host_large_copies();
     let content = b"a line of a log\n".repeat(LARGE_BYTES / 16);
     let position = pair.queue_large(&content);
     let log = File::options().append(true).open(pair.path("large.bin"));

@@ -10,7 +10,7 @@ use super::computer::Computer;
 use super::files::until_saved;
 use super::phone_files::{open_phone, pair_phone, pick, screenshot, until_shown};
 
-/// More than is copied into a profile or downloaded automatically.
+/// More than is downloaded at once.
 const VIDEO_BYTES: u64 = 40 << 20;
 
 /// Admits `guest` with the whole history, and opens the group there.
@@ -123,8 +123,17 @@ async fn sender_sees_the_download_and_later_that_no_device_has_the_file() -> any
     let saved = desktop.home().join("Downloads/Lake.mp4");
     assert_eq!(digest(&saved)?, digest(&video)?);
 
+    // The sender's copy is the last one now, so it goes only by name.
     fs::remove_file(video)?;
     fs::remove_file(saved)?;
+    for button in ["settings", "free-space", "confirm-go", "remove-copy"] {
+        laptop.click(button).await?;
+    }
+    laptop.see_text("confirm", "may be the last copy").await?;
+    laptop.click("confirm-go").await?;
+    laptop
+        .until("shown('confirm').length + shown('remaining-copy').length === 0")
+        .await?;
     desktop.click("file-launch").await?;
     desktop
         .see_text("files", "No device has this file any more")

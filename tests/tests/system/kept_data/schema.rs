@@ -15,7 +15,7 @@ use sealpost_tests::fixtures::relay_process::RelayProcess;
 
 /// The current formats, which `docs/stored-data.md` lists too.
 const VERSIONS: [&str; 4] = [
-    "group database: version 22",
+    "group database: version 23",
     "relay store: version 7",
     "links.db: version 4",
     "wormholes.db: version 1",

@@ -137,7 +137,6 @@ fn stored_files(t: &Transcript) {
     t.run(&anna, "group save-to --off", &[]);
 
     fs::write(&small, "contents").unwrap();
-    // The profile keeps no copy of a file of this size, so the backup will lack it.
     fs::File::create(&large).unwrap().set_len(26 << 20).unwrap();
     for file in [&small, &large] {
         t.start(&anna, "send --files {} --caption hello", &[file])
@@ -145,6 +144,10 @@ fn stored_files(t: &Transcript) {
     }
     t.run(&anna, "storage", &[]);
     t.run(&anna, "storage --keep-once on", &[]);
+    // Without its copy and its original, the backup will lack the file.
+    let position = anna.run_well(&["files"]).unwrap()[1]["position"].to_string();
+    anna.run_well(&["files", "free", &position, "--yes"])
+        .unwrap();
     fs::remove_file(large).unwrap();
     fs::write(&passphrase, "the passphrase of this backup").unwrap();
     let values = [backup.as_str(), &passphrase];
