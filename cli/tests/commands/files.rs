@@ -9,6 +9,7 @@ mod confined_daemon;
 mod drives;
 #[cfg(target_os = "linux")]
 mod folders;
+mod last_copy;
 #[cfg(target_os = "linux")]
 mod mounts;
 mod pipes;

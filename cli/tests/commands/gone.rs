@@ -247,6 +247,21 @@ async fn file_stays_on_the_relay_unless_its_author_can_supply_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn upload_that_finds_the_relay_full_names_whom_its_files_wait_for() {
+    let scene = Scene::new(&["desk"]).await;
+    assert!(scene.upload("laptop", "first", "30"));
+    let path = scene.path("first");
+    let sent = scene.run("laptop", &["send", "--file", path.to_str().unwrap()]);
+    let errors = String::from_utf8(sent.stderr).unwrap();
+    for words in [
+        "is waiting. The relay is full of files for desk.",
+        "It is full of files for desk.",
+    ] {
+        assert!(errors.contains(words), "{errors}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow"]
 async fn only_as_many_files_leave_the_relay_as_the_new_one_needs() {
     let mut scene = Scene::new(&["desk"]).await;
