@@ -36,6 +36,7 @@ use std::sync::Arc;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
+use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::pairing_words::pairing_words;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
@@ -121,6 +122,8 @@ struct Actor {
     is_ahead: bool,
     /// Whether the WAL has unsynced rows of a send, which the next send would have to wait for.
     has_unsynced_send: bool,
+    /// A send that is durable, but whose history row a storage fault has delayed.
+    late_send: Option<MessageId>,
     /// When idle maintenance is due. Every write postpones it.
     tidy_at: Option<Instant>,
     /// Requests for pairing words whose computation hasn't started.
@@ -235,6 +238,7 @@ impl Actor {
             self.group.device.handle_wakeup(now_ms, &mut system_rng());
         }
         self.finish(batch);
+        self.finish_late_send();
         self.expire();
         self.erase_history_keys();
         self.queue_missed_actions();

@@ -134,6 +134,7 @@ impl Actor {
             _monitor: monitor,
             is_ahead: false,
             has_unsynced_send: false,
+            late_send: None,
             tidy_at: Instant::now().checked_add(TIDY_AFTER),
             words: VecDeque::new(),
             is_computing: false,

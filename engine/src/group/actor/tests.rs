@@ -358,7 +358,7 @@ async fn wake_runs_the_timers_that_are_due() {
     let home = Home::new();
     let actor = home.open().await.unwrap();
     let kept = |until| Change::MessageHandled {
-        id: sealpost_protocol::message_id::MessageId::from_bytes([1; 32]),
+        id: MessageId::from_bytes([1; 32]),
         keep_until_ms: until,
     };
     actor.close().await;
@@ -370,7 +370,7 @@ async fn wake_runs_the_timers_that_are_due() {
     let actor = home.open().await.unwrap();
     let is_handled = |store: &Store| {
         use crate::core::group::step::Lookup;
-        let id = sealpost_protocol::message_id::MessageId::from_bytes([1; 32]);
+        let id = MessageId::from_bytes([1; 32]);
         store.is_handled(&id).map_err(|_| StorageFault::Unavailable)
     };
     assert_eq!(
@@ -641,6 +641,29 @@ async fn send_emits_its_position_and_is_pushed_in_the_same_turn() {
     let delivery = &row.deliveries[0];
     assert!(actor.group.device.is_sending(&row.id, &delivery.member));
     assert_eq!(actor.group.store.outbox_copies(), Ok(1));
+}
+
+#[tokio::test]
+async fn delayed_send_is_stored_and_announced_once_there_is_room() {
+    let home = Home::new();
+    let mut actor = manual_actor(&home);
+    let (told, tells) = mpsc::channel();
+    let _subscription = actor
+        .shared
+        .notices
+        .listen(move |event| drop(told.send(event)));
+    actor.group.store.hide_tables(true);
+    // Without recipients, no push causes another write.
+    actor.turn(Some(Input::Call(Box::new(|device, now_ms, _| {
+        device.handle_write(b"one".to_vec(), now_ms).unwrap();
+        Box::new(|committed| committed.unwrap())
+    }))));
+    actor.group.store.hide_tables(false);
+    home.clock.advance(STORE_BACKOFF_MAX_MS);
+    actor.turn(None);
+    assert_eq!(actor.group.store.message_count(), Ok(1));
+    let mut events = std::iter::from_fn(|| tells.recv_timeout(TIMEOUT).ok());
+    assert!(events.any(|event| matches!(event, Event::MessageStored { position: 1 })));
 }
 
 #[tokio::test]

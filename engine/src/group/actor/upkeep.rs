@@ -5,11 +5,32 @@ use std::time::Instant;
 
 use super::Actor;
 use crate::core::error::StorageFault;
+use crate::core::group::event::Event;
 
 impl Actor {
     /// When the next message expires. If the store can't be read, the next commit reports that.
     pub(super) fn next_expiry_ms(&self) -> Option<u64> {
         self.group.store.next_expiry_ms().ok().flatten()
+    }
+
+    /// Adds a delayed send to the history once there is room, and then emits its event.
+    pub(super) fn finish_late_send(&mut self) {
+        let (may_write, store) = (!self.is_backing_off(), &mut self.group.store);
+        if store.has_pending_sends() {
+            self.late_send = store.pending_send().ok().flatten().or(self.late_send);
+            if !may_write || self.late_send.is_none() {
+                return;
+            }
+            if store.finish_pending_sends().is_err() {
+                return self.back_off();
+            }
+            self.note_rows();
+        }
+        if let Some(id) = self.late_send.take()
+            && let Ok(Some(position)) = self.group.store.position_of_id(&id)
+        {
+            self.shared.notices.emit(Event::MessageStored { position });
+        }
     }
 
     /// Deletes the next batch of expired messages, and returns whether there were any.

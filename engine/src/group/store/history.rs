@@ -67,7 +67,8 @@ impl Store {
     }
 
     /// Looks up a Message ID by author and the id inside the body. This device's own
-    /// messages are found even after deletion, so that a repeated write doesn't send them again.
+    /// messages are found even while pending or after deletion, so that a repeated write doesn't
+    /// send them again.
     pub(crate) fn message_of_app_id(
         &self,
         author: &MemberId,
@@ -75,10 +76,13 @@ impl Store {
     ) -> Result<Option<MessageId>, StorageFault> {
         let sql = "SELECT id FROM message WHERE author = ?1 AND app_id = ?2
             UNION ALL
-            SELECT own_id FROM deleted WHERE author = ?1 AND app_id = ?2 AND own_id IS NOT NULL";
+            SELECT own_id FROM deleted WHERE author = ?1 AND app_id = ?2 AND own_id IS NOT NULL
+            UNION ALL
+            SELECT id FROM sent WHERE author = ?3 AND app_id = ?2";
+        let key = author.signing_key().map(|key| *key.as_bytes());
         let id = self
             .connection
-            .optional(sql, params![author.as_str(), app_id])?;
+            .optional(sql, params![author.as_str(), app_id, key])?;
         Ok(id.map(MessageId::from_bytes))
     }
 

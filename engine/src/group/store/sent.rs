@@ -14,6 +14,7 @@
 use std::ops::Deref;
 
 use rusqlite::{Row, params};
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
@@ -31,12 +32,16 @@ use crate::db::{Queries as _, fault, integer, io_fault};
 use crate::os::durable_file;
 
 impl Store {
-    /// If `changes` are exactly one send, makes it durable and returns `true`. The caller must then
-    /// call [`Self::finish_send`]. Otherwise writes nothing and returns `false`.
+    /// If `changes` are exactly one send without files, makes it durable and returns `true`. The
+    /// caller must then call [`Self::finish_send`]. Otherwise writes nothing and returns `false`.
     pub(crate) fn begin_send(&mut self, changes: &[Change]) -> Result<bool, StorageFault> {
         let Some((sequence, row)) = only_send(changes) else {
             return Ok(false);
         };
+        // A transfer is found through its offer's row in the history, so that must not come late.
+        if matches!(Body::decode(&row.body).kind, BodyKind::Files(_)) {
+            return Ok(false);
+        }
         let (Some(author), Some(recipients)) = (row.author.signing_key(), encode(&row.recipients))
         else {
             return Ok(false);
@@ -102,6 +107,15 @@ impl Store {
         })?;
         self.has_pending_sends = false;
         Ok(())
+    }
+
+    pub(crate) const fn has_pending_sends(&self) -> bool {
+        self.has_pending_sends
+    }
+
+    pub(crate) fn pending_send(&self) -> Result<Option<MessageId>, StorageFault> {
+        let id = self.connection.optional("SELECT id FROM sent", [])?;
+        Ok(id.map(MessageId::from_bytes))
     }
 
     /// Adds the pending sends to `snapshot`. They are durable, but not yet in the outbox tables.

@@ -227,3 +227,15 @@ fn sync_wal_reaches_the_wal_and_leaves_it_unchanged() {
         assert!(store.sync_wal().is_err(), "another file was synced");
     }
 }
+
+#[test]
+fn pending_send_is_found_by_the_id_in_its_body() {
+    let home = Home::new();
+    let mut store = home.open();
+    let mut row = message(1, true, &[3]);
+    (row.stored_at_ms, row.app_id) = (row.sent_at_ms, Some([1; 16]));
+    assert!(store.begin_send(&changes_of(1, row.clone())).unwrap());
+    let found = |author| store.message_of_app_id(author, &[1; 16]).unwrap();
+    assert_eq!(found(&row.author), Some(row.id));
+    assert_eq!(found(&row.recipients[0].id), None);
+}
