@@ -10,6 +10,7 @@ pub(crate) mod store;
 
 pub use self::actor::open::OpenOptions;
 pub use self::handle::backlog::MemberBacklog;
+pub use self::handle::outgoing::Unsent;
 pub use self::handle::{Engine, EngineBuilder, LeavingWarning, Versions, versions};
 pub use crate::actor::BoxFuture;
 pub use crate::core::group::contact::MemberIssue;
@@ -25,7 +26,7 @@ pub use crate::core::group::history::{
 pub use crate::core::group::members::roster::{MemberChange, MemberChangeKind};
 pub use crate::core::group::membership::Cohesion;
 pub use crate::core::group::membership::change::Attribution;
-pub use crate::core::group::message::{AppMessageId, DeliveryState, Message};
+pub use crate::core::group::message::{AppMessageId, CopyOutcome, DeliveryState, Message};
 pub use crate::core::group::relays::relay_access::{RelayState, WaitingCopies};
 pub use crate::core::group::relays::relay_list::{
     AddedServers, GroupRelay, GroupRelays, Hosting, ListedState, RelayKind, RelayListError,

@@ -29,7 +29,7 @@ use crate::core::group::event::{Event, JoinRequestId, Member, PairingState};
 use crate::core::group::history::{StoredIssue, StoredMessage, StoredNote};
 use crate::core::group::issue::{DeliveryIssue, HandlerError};
 use crate::core::group::membership::Cohesion;
-use crate::core::group::message::Message;
+use crate::core::group::message::{Message, MessageHandle};
 use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing;
 use crate::os::clock::Clock;
@@ -41,6 +41,7 @@ mod catch_up;
 mod conversation;
 mod issues;
 mod offers;
+pub(crate) mod outgoing;
 mod own_delivery;
 mod relays;
 mod roll_call;
@@ -363,6 +364,7 @@ impl Engine {
 
     /// Starts leaving the group, which completes once the relay has the notices for the members.
     /// After [`EngineError::ManifestAwaited`], the device leaves by itself as soon as it can.
+    /// What is [unsent](Self::unsent) is dropped, so check that first.
     ///
     /// # Errors
     ///
@@ -375,6 +377,7 @@ impl Engine {
     }
 
     /// Starts ending the group for all members, which completes once the relay has their notices.
+    /// What is [unsent](Self::unsent) is dropped.
     ///
     /// # Errors
     ///
@@ -454,19 +457,39 @@ impl Engine {
         self.actor.query(|store, _| store.message_count()).await
     }
 
-    /// Deletes a message on this device only. If no copy has reached the relay yet, sending is
-    /// cancelled. Otherwise the remaining copies are still sent, so that all members get it.
+    /// Deletes a message on this device only. The copies that haven't reached a relay are still
+    /// sent. [`Self::delete_for_everyone`] takes a message back.
     ///
     /// # Errors
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn delete_message(&self, position: u64) -> Result<(), EngineError> {
+        self.delete_with(position, Device::handle_delete_message)
+            .await
+    }
+
+    /// Like [`Self::delete_message`], but cancels sending if no copy has reached a relay. This is
+    /// for an offer whose upload has been given up.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn discard_message(&self, position: u64) -> Result<(), EngineError> {
+        self.delete_with(position, Device::handle_discard_message)
+            .await
+    }
+
+    async fn delete_with(
+        &self,
+        position: u64,
+        delete: fn(&mut Device, MessageHandle),
+    ) -> Result<(), EngineError> {
         self.actor
             .call_with(
                 move |store| store.message_handle(position),
-                |device, message, _| {
+                move |device, message, _| {
                     if let Some(message) = message {
-                        device.handle_delete_message(message);
+                        delete(device, message);
                     }
                     Ok(())
                 },

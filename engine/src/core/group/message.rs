@@ -3,7 +3,7 @@
 //! Message bodies never appear in `Debug` output.
 
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::key::MemberId;
+use sealpost_protocol::key::{MemberId, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
@@ -80,6 +80,19 @@ pub(crate) struct MessageHandle {
 }
 
 redacted_debug!(MessageHandle(..));
+
+/// What the outbox knows of one recipient's copy of a message.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct CopyOutcome {
+    /// The recipient.
+    pub recipient: SigningPublic,
+    /// How far the copy has come.
+    pub state: DeliveryState,
+    /// Whether the recipient has answered that it has the copy, which it does with receipts off too.
+    pub is_confirmed: bool,
+}
+
+redacted_debug!(CopyOutcome { state });
 
 /// The progress of an outgoing message towards one recipient, as far as the relay confirms it. The
 /// recipient's receipts are in [`super::history::Details`].

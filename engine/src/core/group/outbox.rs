@@ -24,6 +24,7 @@ mod contact;
 pub(super) mod holds;
 mod keeping;
 pub(crate) mod marks;
+mod outcomes;
 mod parking;
 pub(super) mod pusher;
 mod pushing;
@@ -34,7 +35,7 @@ mod relays;
 mod routing;
 mod undelivered;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
@@ -48,7 +49,7 @@ pub(in crate::core) use self::routing::{Recipient, Relay, Stage, Topology};
 pub(in crate::core) use self::undelivered::Unconfirmed;
 use super::inbox;
 use super::issue::{DeliveryIssue, SendFailure};
-use super::message::DeliveryState;
+use super::message::{CopyOutcome, DeliveryState};
 use super::step::{Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, Step};
 use crate::core::timing;
 
@@ -79,6 +80,8 @@ pub(in crate::core) struct Outbox {
     changed: BTreeSet<MessageId>,
     /// The copies that have expired or been released unconfirmed since the last drain.
     unconfirmed: Vec<Unconfirmed>,
+    /// What became of the latest removed `Sync` copies, oldest first. This isn't stored.
+    outcomes: VecDeque<(MessageId, CopyOutcome)>,
     /// How many copies have counted towards the per-step removal limit since the last drain.
     removed: usize,
 }
@@ -473,6 +476,7 @@ impl Outbox {
         state: DeliveryState,
         step: &mut Step,
     ) {
+        self.note_outcome(recipient, sequence, state);
         let Some(queue) = self.queues.get_mut(recipient) else {
             return;
         };

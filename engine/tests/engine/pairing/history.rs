@@ -98,7 +98,7 @@ async fn a_retried_message_is_delivered_and_a_deleted_queued_one_is_not() {
     while state(&a, taken_back).await == DeliveryState::Sending {
         tokio::task::yield_now().await;
     }
-    a.engine.delete_message(position).await.unwrap();
+    a.engine.discard_message(position).await.unwrap();
     assert!(a.engine.message(taken_back).await.unwrap().is_none());
     a.engine.retry(failed).await.unwrap();
     assert!(matches!(

@@ -60,6 +60,11 @@ impl Device {
             || self.peers.may_resend_history(&self.cx.members, counter)
     }
 
+    /// Whether the history offer with this counter waits for a prekey.
+    pub(crate) fn holds_history_offer(&self, counter: u64) -> bool {
+        self.exchanges.holds_offer(counter)
+    }
+
     /// Tells the authors which of their messages this device has offered to the member `to`.
     pub(crate) fn handle_passed_on(
         &mut self,

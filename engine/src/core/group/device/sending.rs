@@ -3,6 +3,8 @@
 //!
 //! The rules are in `docs/wire/delivery.md`.
 
+use std::collections::BTreeSet;
+
 use sealpost_protocol::addressing::{Addressee, Addressing};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
@@ -14,7 +16,7 @@ use crate::core::error::EngineError;
 use crate::core::group::conversation::Resendable;
 use crate::core::group::event::{Event, Member};
 use crate::core::group::group_name::GroupName;
-use crate::core::group::message::{MessageHandle, NewMessage};
+use crate::core::group::message::{CopyOutcome, MessageHandle, NewMessage};
 use crate::core::group::step::{Change, Effect, OutboxKind};
 
 /// Sending.
@@ -120,15 +122,20 @@ impl Device {
         Ok(cx.identity.message_id(sequence))
     }
 
-    /// Deletes a message from the local history. Its queued copies are withdrawn only if none has
-    /// been pushed yet, so that the message reaches either all of its recipients or none. Kept
+    /// Like [`Self::handle_delete_message`], but withdraws the queued copies if none has been pushed
+    /// yet, so that the message reaches either all of its recipients or none.
+    pub(crate) fn handle_discard_message(&mut self, message: MessageHandle) {
+        if !message.has_left {
+            self.cx.outbox.cancel(&message.ids, &mut self.cx.step);
+        }
+        self.handle_delete_message(message);
+    }
+
+    /// Deletes a message from the local history. Its waiting copies are still sent, and its kept
     /// copies are erased.
     pub(crate) fn handle_delete_message(&mut self, message: MessageHandle) {
         let (cx, position) = (&mut self.cx, message.position);
         cx.save(Change::MessageDeleted { position });
-        if !message.has_left {
-            cx.outbox.cancel(&message.ids, &mut cx.step);
-        }
         cx.outbox.erase_kept(&message.ids, &mut cx.step);
         for id in message.ids {
             cx.emit(Event::MessageChanged { id });
@@ -164,6 +171,15 @@ impl Device {
     pub(crate) fn waiting_copies(&self) -> u64 {
         let counts = |to: &DeviceKeys| !self.comparisons.is_reported_removed(&to.signing);
         self.cx.outbox.waiting_copies(counts) as u64
+    }
+
+    pub(crate) fn copy_outcomes(&self, message: &MessageId) -> Vec<CopyOutcome> {
+        self.cx.outbox.outcomes(message)
+    }
+
+    /// Returns the sequence numbers of the messages that ending the group would withdraw.
+    pub(crate) fn unsent_sequences(&self) -> BTreeSet<u64> {
+        self.cx.outbox.unsent()
     }
 
     /// Counts the waiting copies that aren't worth waiting for. An ending group skips them itself.

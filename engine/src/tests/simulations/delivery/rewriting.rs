@@ -71,7 +71,7 @@ impl World {
         self.step(index)
     }
 
-    /// Deletes a message, be it an own one or another's.
+    /// Discards an own message, or deletes another's.
     pub(super) fn delete(&mut self, index: usize) -> Verdict {
         let device = self.nodes[index].device_of;
         if self.model.is_copied(device) {
@@ -93,7 +93,7 @@ impl World {
         }
         self.note(|_| format!("{index} deletes {}, left: {has_left}", name(&root)));
         let node = &mut self.nodes[index];
-        node.device.handle_delete_message(handle);
+        node.device.handle_discard_message(handle);
         if !self.try_step(index)? {
             return Ok(());
         }

@@ -461,7 +461,7 @@ fn retry_goes_only_to_failed_recipients_and_is_shown_once() {
 }
 
 #[test]
-fn deleting_withdraws_a_message_only_if_no_copy_was_pushed() {
+fn discarding_withdraws_a_message_only_if_no_copy_was_pushed() {
     // Whether the store knows of a copy that left, and how many copies are pushed.
     for (has_left, pushed, is_taken_back) in [
         (false, 0, true),
@@ -497,7 +497,7 @@ fn deleting_withdraws_a_message_only_if_no_copy_was_pushed() {
         let waiting = rig.device.waiting_copies() as usize;
         assert!(waiting > 0);
         let message = handle(rig, Vec::new(), has_left);
-        rig.device.handle_delete_message(message);
+        rig.device.handle_discard_message(message);
         rig.drain();
         assert!(rig.store.rows.is_empty());
         let left = if is_taken_back { 0 } else { waiting };

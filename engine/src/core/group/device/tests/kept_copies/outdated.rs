@@ -103,18 +103,20 @@ fn waiting_text_expires_after_30_days_with_an_issue() {
 }
 
 #[test]
-fn deleted_text_is_withdrawn_unless_another_member_has_it() {
+fn discarded_message_is_withdrawn_unless_another_member_has_it() {
     for has_left in [false, true] {
         let mut network = Network::with_second(Announces::NoAddressing);
         let id = network.send();
         rename(&mut network, "Renamed");
-        network.rigs[0].device.handle_delete_message(MessageHandle {
-            position: 1,
-            ids: vec![id],
-            body: Vec::new(),
-            failed: Vec::new(),
-            has_left,
-        });
+        network.rigs[0]
+            .device
+            .handle_discard_message(MessageHandle {
+                position: 1,
+                ids: vec![id],
+                body: Vec::new(),
+                failed: Vec::new(),
+                has_left,
+            });
         network.run(1);
         update(&mut network);
         assert_eq!(network.rigs[1].bodies().len(), usize::from(has_left));
