@@ -55,6 +55,7 @@ show-more = Mehr zeigen
 as-system = Wie im System
 confirm-does = Was dabei geschieht
 confirm-does-not = Zu bedenken
+confirm-drop-unsent = Trotzdem fortfahren und Wartendes nie senden
 match-yes = Stimmen überein
 match-no = Stimmen nicht überein
 just-now = gerade eben
@@ -491,7 +492,7 @@ timer-limits = Frühere Nachrichten bleiben, ebenso alles, was jemand kopiert od
 clear = Verlauf leeren
 clear-title = Den Verlauf von { $group } leeren?
 clear-does = Alle Nachrichten dieser Gruppe werden auf diesem Gerät gelöscht, samt Sealposts Kopien ihrer Dateien. Das lässt sich nicht rückgängig machen.
-clear-not-others = Die anderen Mitglieder behalten ihre Nachrichten, und dieses Gerät bleibt in der Gruppe.
+clear-not-others = Die anderen Mitglieder behalten ihre Nachrichten und bekommen auch die Texte, die hier noch warten. Dieses Gerät bleibt in der Gruppe.
 clear-not-saved = Gespeicherte Dateien und Sicherungen bleiben, wie sie sind.
 clear-done = Verlauf geleert.
 emoji-insert = Emoji einfügen
@@ -534,6 +535,7 @@ to-clipboard = Geräte, die sie bekommen
 ## How far an own message has come
 
 delivery-nobody = Hier aufbewahrt
+delivery-withdrawn = Nicht an { $names } hinausgegangen
 delivery-waiting = Wartet
     .count = { $count ->
         [one] eine wartet
@@ -781,7 +783,7 @@ auto-save-offer = Dateien dieser Gruppe automatisch speichern?
 delivery-upload = Hochladen abgebrochen
     .action = In der Nachricht selbst steht, warum und was du tun kannst.
 detail-files-kept = Das Relay bewahrt die Dateien auf, bis jedes Gerät sie heruntergeladen hat, längstens bis { $moment }.
-message-delete-files = Auch Sealposts Kopie der Dateien wird gelöscht, und eine laufende Übertragung wird abgebrochen.
+message-delete-files = Auch Sealposts Kopie der Dateien wird gelöscht, und ein laufender Download wird abgebrochen.
 auto-fetch = Dateien automatisch herunterladen
     .about = Sealpost bewahrt sie verschlüsselt auf diesem Computer auf. Größere Dateien folgen spätestens nach einer Woche, wenn Platz ist und du sie nicht abgebrochen hast. Bei „Nie“ folgen sie nicht. Um alle Dateien einer Gruppe sofort zu laden, öffne dort „Dateien“.
 auto-fetch-never = Nie
@@ -988,7 +990,7 @@ leave-recent-me = Dieses Gerät kam erst vor wenigen Minuten dazu. Wenn es jetzt
 leave-recent-anyway = Ich möchte trotzdem jetzt gehen
 leave-does-told = Die anderen Geräte erfahren es und nehmen dieses von ihrer Liste.
 leave-does-quiet = Hier kommt nichts mehr an, und es kann nichts mehr geschrieben werden.
-leave-does-waiting = Was noch hinausgehen sollte, wird aufgegeben.
+leave-does-waiting = Nachrichten, die noch warten, gehen zuerst hinaus.
 leave-does-alone = Die Gruppe endet, da kein anderes Gerät in ihr ist.
 leave-not-history = Die Nachrichten auf diesem Gerät bleiben zum Lesen, bis du sie löschst.
 leave-not-others = Die Gruppe besteht ohne dieses Gerät weiter, und anderswo wird nichts gelöscht.
@@ -1000,7 +1002,7 @@ destroy-does-end = { $count ->
    *[other] Die Gruppe endet auf allen { $count } Geräten, sobald jedes online war.
 }
 destroy-does-keys = Ihre Schlüssel und ihre Mitgliederliste werden auf jedem von ihnen gelöscht.
-destroy-does-waiting = Was noch hinausgehen sollte, wird aufgegeben.
+destroy-does-waiting = Was auf anderen Geräten noch wartet, geht nicht mehr hinaus.
 destroy-not-history = Die Nachrichten, die ein Gerät hat, behält es zum Lesen.
 destroy-not-offline = Ein Gerät, das nie wieder online ist, erfährt nichts davon.
 destroy-not-back = Es lässt sich nicht zurücknehmen: Um weiterzumachen, beginne eine neue Gruppe und kopple die Geräte neu.
@@ -2750,6 +2752,12 @@ error-invalid-request-to-count = Wähle 1 bis { $max } Geräte
 error-message-unknown = Diese Nachricht ist nicht mehr da
     .why = Sie wurde gelöscht oder ist abgelaufen.
     .action = Nichts zu tun.
+error-messages-unsent = { $count ->
+    [one] { $count } Nachricht ist noch nicht hinausgegangen
+   *[other] { $count } Nachrichten sind noch nicht hinausgegangen
+}
+    .why = Es wurde nichts geändert, denn was hier noch wartet, käme nie an.
+    .action = Lass Sealpost laufen, bis nichts mehr wartet, und versuche es dann noch einmal.
 error-message-not-own = Das ist nicht deine Nachricht
     .why = Nur das Gerät, das eine Nachricht geschrieben hat, kann sie bearbeiten oder für alle löschen.
     .action = Du kannst sie auf diesem Gerät löschen.
@@ -3089,6 +3097,7 @@ page-declined-edit = Bearbeiten ging nicht: { $reason }
 page-declined-delete = Löschen ging nicht: { $reason }
 page-refused-message-gone = die ursprüngliche Nachricht wurde gelöscht
 page-refused-not-own = die Nachricht wurde nicht auf diesem Handy geschrieben
+page-refused-uploading = die Dateien sind noch nicht hinausgegangen
 page-refused-not-emoji = eine Reaktion muss genau ein Emoji sein
 page-line-added = { $other } hat { $who } hinzugefügt
 page-line-joined = { $who } ist beigetreten

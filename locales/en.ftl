@@ -54,6 +54,7 @@ show-more = Show more
 as-system = Match system
 confirm-does = What this does
 confirm-does-not = Keep in mind
+confirm-drop-unsent = Go on anyway, and never send what is waiting
 match-yes = They match
 match-no = They don’t match
 just-now = just now
@@ -496,7 +497,7 @@ timer-limits = Earlier messages stay, and so does anything that someone has copi
 clear = Clear history
 clear-title = Clear the history of { $group }?
 clear-does = All messages of this group are deleted from this device, with Sealpost’s copies of their files. This can’t be undone.
-clear-not-others = The other members keep their messages, and this device stays in the group.
+clear-not-others = The other members keep their messages, and still get the texts that wait here. This device stays in the group.
 clear-not-saved = Files that you saved, and backups, stay as they are.
 clear-done = History cleared.
 emoji-insert = Insert emoji
@@ -539,6 +540,7 @@ to-clipboard = Devices that get it
 ## How far an own message has come
 
 delivery-nobody = Saved here
+delivery-withdrawn = Didn’t go out to { $names }
 delivery-waiting = Waiting
     .count = { $count } waiting
 delivery-sending = Sending
@@ -777,7 +779,7 @@ auto-save-offer = Save this group’s files automatically?
 delivery-upload = upload stopped
     .action = The message itself says why, and what you can do.
 detail-files-kept = The relay keeps the files until every device has downloaded them, or until { $moment } at the latest.
-message-delete-files = Sealpost’s copy of its files is deleted too, and an unfinished transfer is cancelled.
+message-delete-files = Sealpost’s copy of its files is deleted too, and an unfinished download is cancelled.
 auto-fetch = Download files automatically
     .about = Sealpost keeps them encrypted on this computer. Larger files follow after a week at the latest, if there is room and you haven’t cancelled them. With “Never”, they don’t. To download all of a group’s files at once, open Files in that group.
 auto-fetch-never = Never
@@ -984,7 +986,7 @@ leave-recent-me = This device joined a few minutes ago. If it leaves while anoth
 leave-recent-anyway = Leave now anyway
 leave-does-told = The other devices remove this one from their member lists.
 leave-does-quiet = You can no longer send or receive messages in this group.
-leave-does-waiting = Messages still waiting won’t go out.
+leave-does-waiting = Messages that are still waiting go out first.
 leave-does-alone = The group ends, as no other device is in it.
 leave-not-history = You can still read the messages on this device until you delete them.
 leave-not-others = The group continues without this device, and nothing is deleted elsewhere.
@@ -996,7 +998,7 @@ destroy-does-end = { $count ->
    *[other] The group ends on all { $count } devices as they come online.
 }
 destroy-does-keys = Its keys and its list of members are deleted on each of them.
-destroy-does-waiting = Messages still waiting won’t go out.
+destroy-does-waiting = Messages that still wait on other devices won’t go out.
 destroy-not-history = Each device can still read its messages.
 destroy-not-offline = A device that never comes online again won’t find out.
 destroy-not-back = This can’t be undone. You would have to start a new group and add the devices again.
@@ -2742,6 +2744,12 @@ error-invalid-request-to-count = Choose from 1 to { $max } devices
 error-message-unknown = This message no longer exists
     .why = It was deleted, or it has disappeared.
     .action = You don’t need to do anything.
+error-messages-unsent = { $count ->
+    [one] { $count } message hasn’t gone out yet
+   *[other] { $count } messages haven’t gone out yet
+}
+    .why = Nothing was changed, because what still waits here would never arrive.
+    .action = Keep Sealpost running until nothing waits, then try again.
 error-message-not-own = This isn’t your message
     .why = Only the device that wrote a message can edit it or delete it for everyone.
     .action = You can delete it on this device.
@@ -3081,6 +3089,7 @@ page-declined-edit = Couldn’t edit the message: { $reason }
 page-declined-delete = Couldn’t delete the message: { $reason }
 page-refused-message-gone = the original message was deleted
 page-refused-not-own = it wasn’t written on this phone
+page-refused-uploading = its files haven’t gone out yet
 page-refused-not-emoji = a reaction must be one emoji
 page-line-added = { $other } added { $who }
 page-line-joined = { $who } joined

@@ -145,8 +145,8 @@ pub(crate) enum Command {
     Compare(InGroup),
     /// Remove a device from the group, for everybody.
     Remove(Remove),
-    /// Leave the group, or go on with leaving it.
-    Leave(Confirmed),
+    /// Send what is queued and leave the group, or go on with leaving it.
+    Leave(Dropping),
     /// Stop waiting for the relay while leaving a group: the others are not told.
     Forget(Confirmed),
     /// Print where this device stands in its groups, and how their relays answer.
@@ -254,7 +254,7 @@ pub(crate) enum Group {
     /// Print or set the folder in which the daemon and the app save the files that arrive.
     SaveTo(GroupSaveTo),
     /// Delete all messages of a group on this device.
-    Clear(Confirmed),
+    Clear(Dropping),
     /// Let this device reach the group's relay at another address, or move to another relay.
     Relay(GroupRelay),
     /// List the group's relays, or add, prefer or retire a server for everybody.
@@ -262,7 +262,7 @@ pub(crate) enum Group {
     /// Give a group the access token for its private relay. One member does that for all.
     Token(GroupToken),
     /// End a group for everybody, or go on with ending it.
-    Destroy(Confirmed),
+    Destroy(Dropping),
 }
 
 // Arguments of `group rename`.
@@ -360,6 +360,16 @@ pub(crate) struct Remove {
     pub(crate) confirmed: Confirmed,
 }
 
+// Arguments of the commands that would drop messages which haven't been sent.
+#[derive(Args, Debug)]
+pub(crate) struct Dropping {
+    #[command(flatten)]
+    pub(crate) confirmed: Confirmed,
+    /// Do it even if messages or files that haven't been sent are then never sent.
+    #[arg(long)]
+    pub(crate) drop_unsent: bool,
+}
+
 // A group, and whether to ask before something that can't be undone.
 #[derive(Args, Debug)]
 pub(crate) struct Confirmed {
@@ -453,7 +463,7 @@ pub(crate) struct Send {
     /// hasn't. Without it, files are waited for as long as their upload advances.
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "60")]
     pub(crate) wait: Option<u32>,
-    /// Also wait until each member that sends receipts has confirmed it.
+    /// Also wait until every computer that it is for has confirmed it, or downloaded its files.
     #[arg(long, requires = "wait")]
     pub(crate) delivered: bool,
     /// Also wait until it has left this computer, so that every member can get it while this

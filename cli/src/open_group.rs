@@ -35,6 +35,18 @@ impl OpenGroup<'_> {
         }
     }
 
+    /// The arguments of the commands that would drop unsent messages.
+    pub(crate) fn dropping(&self, drop_unsent: bool) -> view::DropInGroup {
+        let group = self.id.clone();
+        view::DropInGroup { group, drop_unsent }
+    }
+
+    /// The arguments of the commands that find a message by its id.
+    pub(crate) fn by_id(&self, id: &str) -> view::FindMessage {
+        let (group, id) = (self.id.clone(), id.to_owned());
+        view::FindMessage { group, id }
+    }
+
     /// The arguments of the commands about one message.
     pub(crate) fn at(&self, position: u64) -> view::MessageIn {
         view::MessageIn {
@@ -65,8 +77,7 @@ impl OpenGroup<'_> {
 
     /// A message by its Message ID or its position.
     pub(crate) async fn message(&self, id: &str) -> Result<MessageView, Error> {
-        let (group, id) = (self.id.clone(), id.to_owned());
-        self.api.find_message(view::FindMessage { group, id }).await
+        self.api.find_message(self.by_id(id)).await
     }
 
     pub(crate) async fn receive(&self) -> Result<(), Error> {

@@ -235,6 +235,8 @@ api! {
         addressees(args: InGroup) -> Vec<AddresseeView> = this.client.addressees(&args.group).await;
         /// Fails as `send_message_to` would for the devices in `to`, without sending anything.
         [wait_for_inbox] check_addressees(args: DevicesIn) -> () = this.client.address(&args.group, Some(&args.to), None).await.map(drop);
+        /// Returns who would get a new message.
+        [wait_for_inbox] recipients(args: ReadRecipients) -> Recipients = this.client.recipients(args).await;
         /// Describes the messages that aren't for the whole group, among up to 1,000 positions.
         addressed_messages(args: MessagesIn) -> Vec<AddressedMessage> = this.client.addressed_messages(&args.group, args.positions).await;
         /// Queues up to 256 texts with one commit, and returns their Message IDs. It stops before a text that is too large, and fails if that is the first.
@@ -249,7 +251,9 @@ api! {
         outbox(args: ReadOutbox) -> OutboxView = this.client.groups.get(&args.group)?.conversation.outbox(args).await;
         /// Returns the recipients that can get the message `id` only while this computer is on.
         waits_here(args: FindMessage) -> Vec<RecipientView> = this.client.waits_here(args).await;
-        /// Deletes a message on this device.
+        /// Returns who has confirmed the message with the Message ID `id`. Once a message is deleted, that says nothing about its files or phones.
+        confirmation(args: FindMessage) -> Confirmation = this.client.groups.get(&args.group)?.conversation.confirmation(&args.id).await;
+        /// Deletes a message on this device. A queued text is still sent, and an unfinished upload fails it with `messages-unsent`.
         delete_message(args: MessageIn) -> () = this.client.groups.get(&args.group)?.conversation.delete(args.position).await;
         /// Returns the message whose Message ID or position is `id`.
         find_message(args: FindMessage) -> MessageView = this.client.find_message(args).await;
@@ -453,18 +457,18 @@ api! {
         discard_group(args: InGroup) -> () = this.client.groups.discard(&args.group).await;
         /// Deletes a message that this device wrote, for all members.
         [wait_for_inbox] delete_for_everyone(args: MessageIn) -> () = this.client.groups.get(&args.group)?.conversation.delete_for_everyone(args.position).await;
-        /// Deletes all messages of a group on this device.
-        clear_history(args: InGroup) -> () = this.client.groups.clear_history(&args.group).await;
+        /// Deletes all messages of a group on this device. Queued texts are still sent, and an unfinished upload fails it with `messages-unsent`.
+        clear_history(args: DropInGroup) -> () = this.client.groups.clear_history(args).await;
         /// Admits a device that asked to join, and passes on the earlier messages that `history` selects.
         [wait_for_inbox] accept_request(args: AcceptRequest) -> Accepted = this.client.groups.get(&args.group)?.invitations.accept(args).await;
         /// Declines a request to join.
         dismiss_request(args: JoinRequestIn) -> () = this.client.groups.get(&args.group)?.invitations.dismiss(&args.request).await;
         /// Removes a member, and drops its relay and the servers that it added. It can keep those servers, or start the embedded relay first.
         [wait_for_inbox] remove_member_with(args: RemoveMember) -> () = this.client.remove_member(args).await;
-        /// Leaves a group.
-        [wait_for_inbox] leave_group(args: InGroup) -> () = this.client.groups.leave_group(args).await;
-        /// Ends a group for all its members.
-        destroy_group(args: InGroup) -> () = this.client.groups.destroy_group(args).await;
+        /// Sends what is queued, then leaves a group. Fails with `messages-unsent` if something [can't be sent](../devices.md#messages-that-havent-been-sent).
+        [wait_for_inbox] leave_group(args: DropInGroup) -> () = this.client.groups.leave_group(args).await;
+        /// Ends a group for all its members. Fails with `messages-unsent` if something is queued.
+        destroy_group(args: DropInGroup) -> () = this.client.groups.destroy_group(args).await;
         /// Finishes leaving or destroying a group without waiting for the relay, so the others may not be notified.
         forget_group(args: InGroup) -> () = this.client.groups.forget_group(args).await;
         /// Deletes this device's data of a group that has ended.

@@ -54,7 +54,7 @@ use self::access::RelayAccess;
 use self::auto_save::AutoSaver;
 use self::clipboard_senders::ClipboardSenders;
 use self::conversation::Conversation;
-pub(crate) use self::conversation::message_at;
+pub(crate) use self::conversation::{check_may_write, message_at};
 use self::copies::Copies;
 use self::device_info::Devices;
 pub(crate) use self::device_info::ListedPhone;

@@ -172,7 +172,7 @@ usage-name-unused = `--name` is only for `--file -`.
 
 question-accept = Does the other device show the same four words?
 question-approve = Are these that computer's addresses, so that this device may connect to them?
-question-clear = Delete all messages of this group on this device? The other members keep theirs.
+question-clear = Delete all messages of this group on this device? The other members keep theirs, and still get the texts that wait here.
 question-code-relay = { $relays_count ->
         [0] No relay that takes codes announces itself here.
             Name or address of the relay that the code is from:
@@ -1378,7 +1378,7 @@ error-not-a-member =
 error-not-listed =
     .action = Run `sealpost tail` until the others have been online, then try again.
 error-manifest-awaited =
-    .action = Run `sealpost tail` for a while, then try again.
+    .action = Run `sealpost tail` for a while, then try again. After `sealpost leave`, the device leaves by itself once the update is here.
 error-member-unknown = There is no such member.
     .why = Nobody else in the group has this id or name.
     .action = `sealpost members` shows the members. { -unchanged }
@@ -1392,12 +1392,20 @@ error-member-ambiguous = It isn't clear which device is meant.
 error-nobody-to-compare = There is nobody to compare with.
     .why = No other device is in the group.
     .action = Invite one with `sealpost pair`.
-error-nobody-to-leave-for = The message is stored, but it can't leave this computer.
-    .why = No other device is in the group.
-    .action = Invite one with `sealpost pair`.
-error-phone-confirms-nothing = The message is stored for the phone, but can't be waited for.
-    .why = A phone gets it from this computer while the app or the daemon runs, and sends no receipt.
-    .action = Leave out `--left` and `--delivered`.
+error-nobody-to-leave-for = The message was not sent, because it could never leave this computer.
+    .why = No other computer is in the group.
+    .action = Invite one with `sealpost pair`, or leave out `--left`.
+error-nobody-to-confirm = The message was not sent, because nobody could confirm it.
+    .why = No other computer is in the group.
+    .action = Invite one with `sealpost pair`, or leave out `--delivered`.
+error-phone-confirms-nothing = The message was not sent, because a phone can't be waited for.
+    .why = A phone gets messages from its computer, and sends no receipt.
+    .action = Leave out `--delivered`. For this computer's own phones, leave out `--left` too.
+error-messages-unsent =
+    .action = Let the app or the daemon run until `sealpost status` shows that nothing waits, or run `sealpost files resume` for an upload. { $reason ->
+            [deleting] To give the upload up, run `sealpost files cancel` first.
+           *[other] To give up instead, add `--drop-unsent`.
+        }
 error-not-leaving = This device is not leaving the group.
     .why = `forget` only stops the wait for the relay after leaving.
     .action = Leave first, with `sealpost leave`. { -unchanged }
@@ -1471,10 +1479,13 @@ error-still-waiting = { $target ->
         }
 error-not-confirmed-yet = The message is on the relay, but not everybody has confirmed it yet.
     .why = { $has_names ->
-            [yes] No receipt has come from { $names }, which may be offline.
-           *[no] The receipts couldn't be fetched from the relay.
+            [yes] No confirmation has come from { $names }, which may be offline. Files count once they are downloaded, which a device with receipts off doesn't report.
+           *[no] The confirmations couldn't be fetched from the relay.
         }
     .action = Don't send it again: it arrives when they connect. `sealpost tail --json` prints the receipts.
+error-recipient-gone = The message will never be confirmed by { $names }.
+    .why = That device or this one has left the group, or was removed.
+    .action = The other recipients still get it. `sealpost messages` shows how far it is for each.
 error-not-left-yet = The message hasn't left this computer yet.
     .why = It waits here for { $names }. A device that is off collects it later, and a large file has to be saved there.
     .action = Don't send it again. Keep the app or the daemon running until `sealpost status` shows that nothing waits on this computer.

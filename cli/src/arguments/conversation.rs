@@ -42,7 +42,8 @@ pub(crate) struct Edit {
 pub(crate) struct Delete {
     #[command(flatten)]
     pub(crate) message: OfMessage,
-    /// Delete it on this device only. It can't be deleted for everybody afterwards.
+    /// Delete it on this device only. It is still sent, and can't be deleted for everybody
+    /// afterwards.
     #[arg(long)]
     pub(crate) local: bool,
 }

@@ -1,10 +1,11 @@
 //! `react`, `edit`, `delete`, `group timer` and `group clear`.
 //!
 //! A change is stored before it is reported, and reaches the relay later if it can't now.
+//! Nothing that can fail follows an edit or a deletion, so a failure means that it wasn't made.
 
 use sealpost_client::view::{self, MessageView};
 
-use crate::arguments::{Confirmed, Delete, Edit, GroupTimer, Lifetime, OfMessage, React};
+use crate::arguments::{Delete, Dropping, Edit, GroupTimer, Lifetime, OfMessage, React};
 use crate::failure::Failure;
 use crate::input;
 use crate::invocation::Invocation;
@@ -35,6 +36,7 @@ pub(super) async fn edit(cli: &Invocation, args: &Edit) -> Result<(), Failure> {
     let text = input::message(&args.text)?;
     let (group, message) = open(cli, &args.message, true).await?;
     let (id, position) = (group.id.clone(), message.position);
+    let kept_by = keepers(&group).await?;
     group
         .api
         .edit_message(view::EditMessage {
@@ -43,7 +45,7 @@ pub(super) async fn edit(cli: &Invocation, args: &Edit) -> Result<(), Failure> {
             text,
         })
         .await?;
-    let (told, kept_by) = (group.flush().await, keepers(&group).await?);
+    let told = group.flush().await;
     cli.output.print(Report::Edited {
         message_id: message.id,
         told,
@@ -57,11 +59,12 @@ pub(super) async fn delete(cli: &Invocation, args: &Delete) -> Result<(), Failur
         group.api.delete_message(group.at(message.position)).await?;
         (false, Vec::new())
     } else {
+        let kept_by = keepers(&group).await?;
         group
             .api
             .delete_for_everyone(group.at(message.position))
             .await?;
-        (group.flush().await, keepers(&group).await?)
+        (group.flush().await, kept_by)
     };
     cli.output.print(Report::Deleted {
         message_id: message.id,
@@ -96,12 +99,13 @@ pub(super) async fn timer(cli: &Invocation, args: &GroupTimer) -> Result<(), Fai
     })
 }
 
-pub(super) async fn clear(cli: &Invocation, args: &Confirmed) -> Result<(), Failure> {
+pub(super) async fn clear(cli: &Invocation, args: &Dropping) -> Result<(), Failure> {
+    let (drop_unsent, args) = (args.drop_unsent, &args.confirmed);
     let group = cli.group(args.group.group.as_ref()).await?;
     Question::new("clear")
         .confirm(args.yes, &mut None, cli.output)
         .await?;
-    group.api.clear_history(group.args()).await?;
+    group.api.clear_history(group.dropping(drop_unsent)).await?;
     cli.output.print(Report::Cleared { group: group.id })
 }
 

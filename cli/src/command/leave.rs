@@ -4,14 +4,14 @@
 //! others. Until then the same command goes on with them without asking again; `forget` stops
 //! waiting, for a relay that is gone for good.
 
-use sealpost_client::Error;
 use sealpost_client::event::Event;
-use sealpost_client::view::{GroupStatus, RelayRejection, StatusReason};
+use sealpost_client::view::{GroupStatus, RelayRejection, StatusReason, WaitingView};
+use sealpost_client::{Error, ErrorCode};
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 use serde_json::{Value, json};
 use tokio::time::{sleep, timeout};
 
-use crate::arguments::Confirmed;
+use crate::arguments::{Confirmed, Dropping};
 use crate::failure::{Exit, Failure};
 use crate::invocation::{Invocation, POLL_INTERVAL};
 use crate::open_group::OpenGroup;
@@ -20,7 +20,8 @@ use crate::report::Report;
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
-pub(super) async fn run(cli: &Invocation, args: &Confirmed) -> Result<(), Failure> {
+pub(super) async fn run(cli: &Invocation, args: &Dropping) -> Result<(), Failure> {
+    let (drop_unsent, args) = (args.drop_unsent, &args.confirmed);
     let group = cli.group(args.group.group.as_ref()).await?;
     if group.view().await?.status == GroupStatus::Member {
         let is_soon = group
@@ -35,15 +36,26 @@ pub(super) async fn run(cli: &Invocation, args: &Confirmed) -> Result<(), Failur
         }
         question.confirm(args.yes, &mut None, cli.output).await?;
     }
-    let begun = group.api.leave_group(group.args()).await;
-    let told = finish(&group, begun, StatusReason::Left).await?;
+    // Only an attempt that drops nothing sends what it can first.
+    let mut waiting = group.view().await?.waiting;
+    let mut begun = group.api.leave_group(group.dropping(false)).await;
+    if drop_unsent
+        && begun
+            .as_ref()
+            .is_err_and(|error| error.code == ErrorCode::MessagesUnsent)
+    {
+        waiting = group.view().await?.waiting;
+        begun = group.api.leave_group(group.dropping(true)).await;
+    }
+    let told = finish(&group, begun, StatusReason::Left, waiting).await?;
     cli.output.print(Report::Left {
         group: group.id,
         told,
     })
 }
 
-pub(super) async fn destroy(cli: &Invocation, args: &Confirmed) -> Result<(), Failure> {
+pub(super) async fn destroy(cli: &Invocation, args: &Dropping) -> Result<(), Failure> {
+    let (drop_unsent, args) = (args.drop_unsent, &args.confirmed);
     let group = cli.group(args.group.group.as_ref()).await?;
     let view = group.view().await?;
     if matches!(view.status, GroupStatus::Member | GroupStatus::Leaving) {
@@ -52,8 +64,8 @@ pub(super) async fn destroy(cli: &Invocation, args: &Confirmed) -> Result<(), Fa
             .confirm(args.yes, &mut None, cli.output)
             .await?;
     }
-    let begun = group.api.destroy_group(group.args()).await;
-    let told = finish(&group, begun, StatusReason::Destroyed).await?;
+    let begun = group.api.destroy_group(group.dropping(drop_unsent)).await;
+    let told = finish(&group, begun, StatusReason::Destroyed, Vec::new()).await?;
     cli.output.print(Report::Destroyed {
         group: group.id,
         told,
@@ -97,6 +109,7 @@ async fn finish(
     group: &OpenGroup<'_>,
     begun: Result<(), Error>,
     end: StatusReason,
+    waiting: Vec<WaitingView>,
 ) -> Result<bool, Error> {
     let ended = async {
         while !matches!(group.next_event().await, Event::Status { reason, .. } if reason == Some(end))
@@ -105,14 +118,14 @@ async fn finish(
     };
     match begun {
         Err(error) if timeout(POLL_INTERVAL * 4, ended).await.is_err() => Err(error),
-        _ => Ok(flush_and_name_skipped(group).await),
+        _ => Ok(flush_and_name_skipped(group, waiting).await),
     }
 }
 
 /// Flushes an ending group, and names the members that it has skipped for their full inboxes. The
-/// wipe erases that knowledge, so it is collected during the retries.
-async fn flush_and_name_skipped(group: &OpenGroup<'_>) -> bool {
-    let (mut flushed, mut waiting) = (std::pin::pin!(group.flush()), Vec::new());
+/// wipe erases that knowledge, so it is collected beforehand, as `waiting`, and during the retries.
+async fn flush_and_name_skipped(group: &OpenGroup<'_>, mut waiting: Vec<WaitingView>) -> bool {
+    let mut flushed = std::pin::pin!(group.flush());
     let told = loop {
         let look = async {
             sleep(POLL_INTERVAL).await;

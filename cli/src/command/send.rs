@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use sealpost_client::event::Event;
 use sealpost_client::view::{
-    self, DeliveryState, DeliveryView, FailureReason, NewText, Obstacle, OutboxView,
+    self, Confirmation, DeliveryState, DeliveryView, FailureReason, NewText, Obstacle, OutboxView,
     RelayRejection, SendMessageTo,
 };
 use sealpost_client::{Error, ErrorArgument};
@@ -32,6 +32,7 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     input::note_if_path(argument, cli.output);
     let group = cli.group(send.group.group.as_ref()).await?;
     group.prepare_to_write().await?;
+    let is_for_own_phones = check_recipients(&group, send).await?;
     let message = view::SendMessage {
         group: group.id.clone(),
         text,
@@ -49,7 +50,7 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     };
     let message_id = sent.map_err(|error| suggest_file(error.into()))?.id;
     let outbox = print_queued(&group, [message_id.clone()]).await?;
-    if stays_here(&group, send, &outbox, &message_id).await? {
+    if stays_here(&group, send, &outbox, is_for_own_phones) {
         return Ok(());
     }
     if outbox.is_held {
@@ -63,7 +64,7 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
         wait_until_left(&group, &message_id, deadline, &mut end).await?;
     }
     match send.delivered {
-        true => wait_for_receipts(&group, &message_id, deadline, &mut end).await,
+        true => wait_for_confirmation(&group, &message_id, false, deadline, &mut end).await,
         false => Ok(()),
     }
 }
@@ -89,57 +90,75 @@ pub(super) async fn wait_until_left(
             .map_err(|_| failure(Exit::Interrupted))?;
     }
     // Copies also stop waiting when they fail, or when their recipients leave the group.
-    let delivery = group.message(message_id).await?.delivery;
+    let message_id = message_id.to_owned();
+    let delivery = group.outbox(Some(&message_id)).await?.delivery;
     let (on_relay, of) = delivery.map_or((0, 0), |all| (all.on_relay, all.total));
     if of == 0 || on_relay < of {
         let failure = Failure::new("send-failed", Exit::Relay);
         return Err(failure.with("failed", of - on_relay).with("of", of));
     }
-    let message_id = message_id.to_owned();
+    check_not_missed(&confirmation(group, &message_id).await?)?;
     group.output.print(Report::MessageLeft { message_id })
 }
 
 /// Names the recipients that can get a message only while this computer is on.
 async fn waits_here_for(group: &OpenGroup<'_>, message_id: &str) -> Result<Vec<String>, Error> {
-    let args = view::FindMessage {
-        group: group.id.clone(),
-        id: message_id.to_owned(),
-    };
-    let recipients = group.api.waits_here(args).await?;
+    let recipients = group.api.waits_here(group.by_id(message_id)).await?;
     Ok(recipients.into_iter().map(|to| to.name).collect())
 }
 
-/// Waits until each member that sends receipts has confirmed a message, and prints who has.
-pub(super) async fn wait_for_receipts(
+async fn confirmation(group: &OpenGroup<'_>, message_id: &str) -> Result<Confirmation, Error> {
+    group.api.confirmation(group.by_id(message_id)).await
+}
+
+/// Fails if a device that a message has to reach is no longer in the group.
+fn check_not_missed(confirmation: &Confirmation) -> Result<(), Failure> {
+    let failure = Failure::new("recipient-gone", Exit::Group);
+    match confirmation.missed.as_slice() {
+        [] => Ok(()),
+        names => Err(failure.with("names", names.join(", "))),
+    }
+}
+
+/// Waits until every recipient has confirmed a message, and prints who has.
+pub(super) async fn wait_for_confirmation(
     group: &OpenGroup<'_>,
     message_id: &str,
+    has_files: bool,
     deadline: Instant,
     end: &mut (impl Future<Output = ()> + Unpin),
 ) -> Result<(), Failure> {
-    // Until the members' announcements are read, none of them seems to send receipts.
-    let mut is_current = false;
+    let (mut is_current, mut message) = (false, None);
     loop {
         if !is_current && let Ok(freshness) = timeout_at(deadline, group.read_inbox()).await {
             is_current = freshness? != view::Freshness::Offline;
         }
-        let message = group.message(message_id).await?;
-        let refusal = message.delivery.as_ref().and_then(clock_refusal);
-        let report = ReceiptReport::from(message);
-        let awaited = report.awaited.clone();
-        let is_over = Instant::now() >= deadline;
-        if is_current && awaited.is_empty() && (refusal.is_none() || is_over) {
-            group.output.print(Report::Delivered(report))?;
-            return refusal.map_or(Ok(()), |cause| Err(still_waiting(&cause, "group")));
-        }
+        let found = confirmation(group, message_id).await?;
         let failure = |exit| {
-            Failure::new("not-confirmed-yet", exit).with(
-                "names",
-                Some(awaited.join(", ")).filter(|names| !names.is_empty()),
-            )
+            Failure::new("not-confirmed-yet", exit)
+                .with("names", is_current.then(|| found.awaited.join(", ")))
         };
-        if is_over {
-            group.output.print(Report::Delivered(report))?;
-            return Err(failure(Exit::TimedOut));
+        // A text is still sent after it has been deleted here or has disappeared, but files aren't.
+        match group.message(message_id).await {
+            Ok(stored) => message = Some(stored),
+            Err(error) if has_files => return Err(error.into()),
+            Err(_) => {}
+        }
+        if found.awaited.is_empty() || !found.missed.is_empty() || Instant::now() >= deadline {
+            let refusal = message
+                .as_ref()
+                .and_then(|of| clock_refusal(of.delivery.as_ref()?));
+            if let Some(message) = message {
+                group
+                    .output
+                    .print(Report::Delivered(ReceiptReport::confirmed(message, &found)))?;
+            }
+            check_not_missed(&found)?;
+            return match refusal {
+                _ if found.awaited.is_empty() && !found.confirmed.is_empty() => Ok(()),
+                Some(cause) => Err(still_waiting(&cause, "group")),
+                None => Err(failure(Exit::TimedOut)),
+            };
         }
         delivery_changed(group, end)
             .await
@@ -147,40 +166,43 @@ pub(super) async fn wait_for_receipts(
     }
 }
 
+/// Fails before anything is stored if `send` asks to wait for something that can't happen. Returns
+/// whether the message is only for this computer's phones.
+pub(super) async fn check_recipients(group: &OpenGroup<'_>, send: &Send) -> Result<bool, Failure> {
+    if send.to.is_empty() && send.reply.is_none() && !send.left && !send.delivered {
+        return Ok(false);
+    }
+    let args = view::ReadRecipients {
+        group: group.id.clone(),
+        to: Some(send.to.clone()).filter(|to| !to.is_empty()),
+        reply_to: reply_position(group, send).await?,
+    };
+    let found = group.api.recipients(args).await?;
+    let (has_phones, stays) = (!found.phones.is_empty(), !found.has_computers);
+    if has_phones && (send.delivered || (send.left && stays)) {
+        Err(Failure::new("phone-confirms-nothing", Exit::Group))
+    } else if stays && send.left {
+        Err(Failure::new("nobody-to-leave-for", Exit::Group))
+    } else if stays && send.delivered {
+        Err(Failure::new("nobody-to-confirm", Exit::Group))
+    } else {
+        Ok(has_phones && stays)
+    }
+}
+
 /// Whether a new message uses no relay, because the group has no other member or because it is only
-/// for this computer's phones. Fails if `send` asks to wait for something that then never happens.
-pub(super) async fn stays_here(
+/// for this computer's phones.
+pub(super) fn stays_here(
     group: &OpenGroup<'_>,
     send: &Send,
     outbox: &OutboxView,
-    message_id: &String,
-) -> Result<bool, Failure> {
-    if outbox.is_kept && send.to.is_empty() {
-        return match send.left {
-            true => Err(Failure::new("nobody-to-leave-for", Exit::Group)),
-            false => Ok(true),
-        };
+    is_for_own_phones: bool,
+) -> bool {
+    if is_for_own_phones {
+        group.output.note("for-own-phone", &Value::Null);
     }
-    if !is_for_own_phones(group, send, message_id).await? {
-        return Ok(false);
-    }
-    if send.left || send.delivered {
-        return Err(Failure::new("phone-confirms-nothing", Exit::Group));
-    }
-    group.output.note("for-own-phone", &Value::Null);
-    Ok(true)
-}
-
-async fn is_for_own_phones(
-    group: &OpenGroup<'_>,
-    send: &Send,
-    message_id: &String,
-) -> Result<bool, Error> {
-    if send.to.is_empty() && send.reply.is_none() {
-        return Ok(false);
-    }
-    let delivery = group.outbox(Some(message_id)).await?.delivery;
-    Ok(delivery.is_some_and(|delivery| delivery.state == DeliveryState::Kept))
+    // The last member may have gone since `check_recipients`, which the waiting then reports.
+    is_for_own_phones || (outbox.is_kept && !send.left && !send.delivered)
 }
 
 /// The position of the message that `--reply` names.
@@ -227,32 +249,7 @@ pub(super) async fn wait_for_relay(
                 delivery_changed(group, end).await?;
                 continue;
             }
-            let (on_relay, of) = outbox
-                .delivery
-                .as_ref()
-                .map_or((0, 0), |delivery| (delivery.on_relay, delivery.total));
-            // The message may be gone already, and that is no reason to fail a send.
-            let here = waits_here_for(group, &message_id).await;
-            group.output.print(Report::Delivery {
-                waits_here_for: here.unwrap_or_default(),
-                message_id,
-                on_relay,
-                failed,
-                of,
-            })?;
-            if let Some(refusal) = refusal {
-                if wait_s.is_some() {
-                    return Err(still_waiting(&refusal, "group"));
-                }
-                group.output.warn(&refusal, "refused");
-                return Ok(());
-            }
-            return match failed == 0 && outbox.delivery.is_some() {
-                true => Ok(()),
-                false => Err(Failure::new("send-failed", Exit::Relay)
-                    .with("failed", failed)
-                    .with("of", of)),
-            };
+            return report_outcome(group, message_id, outbox.delivery.as_ref(), wait_s).await;
         }
         let obstacle = copies().find_map(|copy| {
             let (rejection, name) = (copy.rejection?, Some(copy.name.clone()));
@@ -275,6 +272,40 @@ pub(super) async fn wait_for_relay(
         }
         delivery_changed(group, end).await?;
     }
+}
+
+/// Prints how far a message is when none of its copies waits, and fails unless all are on a relay.
+async fn report_outcome(
+    group: &OpenGroup<'_>,
+    message_id: String,
+    delivery: Option<&DeliveryView>,
+    wait_s: Option<u32>,
+) -> Result<(), Failure> {
+    let confirmation = confirmation(group, &message_id).await?;
+    let (on_relay, of) = delivery.map_or((0, 0), |all| (all.on_relay, all.total));
+    let copies = delivery.iter().flat_map(|all| &all.recipients);
+    let failed = copies
+        .filter(|copy| copy.state == DeliveryState::Failed)
+        .count();
+    // The message may be gone already, and that is no reason to fail a send.
+    let here = waits_here_for(group, &message_id).await;
+    group.output.print(Report::Delivery {
+        waits_here_for: here.unwrap_or_default(),
+        message_id,
+        on_relay,
+        failed,
+        of,
+    })?;
+    match delivery.and_then(clock_refusal) {
+        Some(refusal) if wait_s.is_some() => return Err(still_waiting(&refusal, "group")),
+        Some(refusal) => group.output.warn(&refusal, "refused"),
+        None if failed > 0 || delivery.is_none() => {
+            let failure = Failure::new("send-failed", Exit::Relay);
+            return Err(failure.with("failed", failed).with("of", of));
+        }
+        None => {}
+    }
+    check_not_missed(&confirmation)
 }
 
 /// Names the members that refuse a new message as too old, unless a copy has failed for good.

@@ -2,8 +2,8 @@
 
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{
-    DeliveryState, ExportedAddressees, FailureReason, MessageView, Quote, ReactionView,
-    RelayRejection,
+    Confirmation, DeliveryState, ExportedAddressees, FailureReason, MessageView, Quote,
+    ReactionView, RelayRejection,
 };
 use serde::Serialize;
 
@@ -89,7 +89,7 @@ pub(crate) struct ReceiptReport {
     read: u32,
     of: u32,
     /// The members that are still expected to.
-    pub(crate) awaited: Vec<String>,
+    awaited: Vec<String>,
     /// The members that aren't.
     pub(super) no_receipts: Vec<String>,
 }
@@ -166,6 +166,21 @@ impl From<MessageView> for MessageReport {
             disappears_at_ms: message.disappears_at_ms,
             passed_on_by: message.passed_on_by,
         }
+    }
+}
+
+impl ReceiptReport {
+    /// Reports who is known to have a message, with or without a receipt.
+    pub(crate) fn confirmed(message: MessageView, found: &Confirmation) -> Self {
+        let count = |names: &[String]| u32::try_from(names.len()).unwrap_or(u32::MAX);
+        let mut report = Self::from(message);
+        report.delivered = count(&found.confirmed);
+        report.of = report.delivered + count(&found.awaited) + count(&found.missed);
+        report.awaited.clone_from(&found.awaited);
+        report
+            .no_receipts
+            .retain(|name| found.awaited.contains(name));
+        report
     }
 }
 

@@ -3,6 +3,7 @@
 mod backup;
 mod bursts;
 mod catching_up;
+mod confirmations;
 mod conversation;
 mod files;
 mod following;
@@ -26,6 +27,7 @@ mod removal;
 mod scripts;
 mod standing;
 mod true_reason;
+mod unsent;
 mod wormhole;
 mod wormhole_files;
 mod wormhole_keep;

@@ -5,11 +5,12 @@ use sealpost_protocol::addressing::Addressing;
 
 use super::Client;
 use crate::error::Error;
-use crate::groups::Directory;
 use crate::groups::files::spools::Spools;
-use crate::view::timeline::addressee_names;
+use crate::groups::{Directory, check_may_write};
+use crate::view::timeline::{addressee_names, phone_names};
 use crate::view::{
-    AddressedMessage, AddresseeView, SendMessage, SendTransfer, SentFiles, SentMessage,
+    AddressedMessage, AddresseeView, ReadRecipients, Recipients, SendMessage, SendTransfer,
+    SentFiles, SentMessage,
 };
 
 impl Client {
@@ -39,6 +40,20 @@ impl Client {
         let (open, phones) = (self.groups.get(group)?, self.phones.load_listed_in(group));
         let me = open.devices.own_endpoint();
         open.address(me, to, reply_to, phones).await
+    }
+
+    /// Returns who would get a new message. Fails as sending it would for its addressees.
+    pub(crate) async fn recipients(&self, args: ReadRecipients) -> Result<Recipients, Error> {
+        let to = self
+            .address(&args.group, args.to.as_deref(), args.reply_to)
+            .await?;
+        let engine = self.groups.engine(&args.group)?;
+        check_may_write(&engine)?;
+        let mut members = engine.members().into_iter();
+        Ok(Recipients {
+            has_computers: members.any(|of| to.to.is_empty() || to.reaches(&of.keys.signing)),
+            phones: phone_names(&to),
+        })
     }
 
     /// Queues a text for the group, or for the devices named in `to`.
@@ -86,6 +101,7 @@ impl Client {
                 to: addressee_names(&message.addressing),
                 replies_go_to: directory.reply_names(&message, me),
                 is_for_this_computer: message.addressing.is_for(me),
+                is_for_phone: !phone_names(&message.addressing).is_empty(),
             });
         Ok(described.collect())
     }

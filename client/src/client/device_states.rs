@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 use super::Client;
-use crate::error::Error;
+use crate::error::{Error, ErrorCode};
 use crate::groups::{LocalRelay, WaitingHere};
 use crate::profile::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::timeline::Content;
@@ -98,8 +98,26 @@ impl Client {
 
     /// Like [`Self::waiting_here`], for one message.
     pub(crate) async fn waits_here(&self, args: FindMessage) -> Result<Vec<RecipientView>, Error> {
-        let group = args.group.clone();
-        let message = self.groups.get(&group)?.conversation.find(args).await?;
+        let FindMessage { group, id } = args.clone();
+        let conversation = &self.groups.get(&group)?.conversation;
+        let message = match conversation.find(args).await {
+            // Only the outbox has it. That doesn't say which relay a copy is on.
+            Err(error) if error.code == ErrorCode::MessageUnknown => {
+                let mut open = conversation
+                    .delivery(Some(&id))
+                    .await?
+                    .ok_or(error)?
+                    .recipients;
+                let may_be_here = self.local_relay(&group)?.key.is_some();
+                let awaited = conversation.confirmation(&id).await?.awaited;
+                open.retain(|to| {
+                    awaited.contains(&to.name)
+                        && (may_be_here || to.state != DeliveryState::OnRelay)
+                });
+                return Ok(open);
+            }
+            found => found?,
+        };
         let found = self.waiting_here(&group, &[message]).await?;
         Ok(found.into_values().flatten().collect())
     }

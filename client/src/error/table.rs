@@ -291,6 +291,7 @@ errors! {
     MessageNotText                               => Input "message-not-text";
     MessageTooLarge(max, size)                   => Input "text-too-large";
     MessageUnknown                               => Input "message-unknown";
+    MessagesUnsent(count) "clearing" | "deleting" | "ending" => Group "messages-unsent";
     NameEmpty                                    => Input "name-empty";
     NameTaken                                    => Input "name-taken";
     NoMemory                                     => Data "memory";

@@ -3,9 +3,11 @@
 //! These commands publish no events, because the engine reports both local and remote changes.
 
 mod cache;
+mod confirmation;
 mod forwarding;
 mod index;
 mod messages;
+mod unsent;
 
 use std::sync::{Arc, Mutex};
 
@@ -86,11 +88,16 @@ impl Conversation {
         edited.map_err(|error| too_large(error, size, engine, ATTRIBUTE_BYTES_MAX))
     }
 
-    /// Deletes a message and its transfer on this device. Files that the user saved are kept.
+    /// Deletes a message and its transfer on this device. Files that the user saved are kept. Fails
+    /// with `messages-unsent` while its files have yet to be uploaded.
     pub(crate) async fn delete(&self, position: u64) -> Result<(), Error> {
         let engine = &self.scope.engine;
+        let is_given_up = self.is_upload_given_up(position).await?;
         ignore_unknown_transfer(self.files.transfers().delete(position).await)?;
-        engine.delete_message(position).await?;
+        match is_given_up {
+            true => engine.discard_message(position).await?,
+            false => engine.delete_message(position).await?,
+        }
         self.invalidate_summary();
         Ok(())
     }
@@ -120,7 +127,7 @@ fn ignore_unknown_transfer(done: Result<(), TransferError>) -> Result<(), Error>
 
 /// Fails if this device is not a member. Call this before comparing authors: a former member has
 /// new keys, so its own messages would be misreported as another device's.
-fn check_may_write(engine: &Engine) -> Result<(), EngineError> {
+pub(crate) fn check_may_write(engine: &Engine) -> Result<(), EngineError> {
     match engine.status() {
         Status::Member => Ok(()),
         _ if engine.is_group_of_one() => Ok(()),

@@ -16,8 +16,8 @@ use super::files::files_folder;
 use crate::error::{Error, ErrorCode};
 use crate::profile::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::runtime::blocking;
-use crate::view::InGroup;
 use crate::view::event::Event;
+use crate::view::{DropInGroup, InGroup};
 
 /// The suffixes of the auxiliary files that SQLite creates next to a database.
 const SQLITE_SUFFIXES: [&str; 3] = ["-wal", "-shm", "-journal"];
@@ -71,8 +71,10 @@ impl Groups {
         Ok(())
     }
 
-    pub(crate) async fn clear_history(&self, group: &str) -> Result<(), Error> {
-        let group = self.get(group)?;
+    /// Deletes all messages on this device. Fails with `messages-unsent` if that would end an upload.
+    pub(crate) async fn clear_history(&self, args: DropInGroup) -> Result<(), Error> {
+        let group = self.get(&args.group)?;
+        group.conversation.drop_uploads(args.drop_unsent).await?;
         group.scope.engine.clear_history().await?;
         group.files.transfers().clean_up().await;
         group.copies.forget_count().await;

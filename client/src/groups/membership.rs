@@ -13,8 +13,8 @@ use sealpost_protocol::pairing_words::compare_code;
 use super::{Groups, KnownMember, relays};
 use crate::error::{Error, ErrorCode};
 use crate::view::{
-    CompareCode, HistoryDetails, HistoryEntry, HistoryKind, HistoryPage, InGroup, LeavingWarning,
-    MemberIn, Newcomer, ReadHistory, RenameGroup,
+    CompareCode, DropInGroup, HistoryDetails, HistoryEntry, HistoryKind, HistoryPage, InGroup,
+    LeavingWarning, MemberIn, Newcomer, ReadHistory, RenameGroup,
 };
 
 impl Groups {
@@ -33,9 +33,14 @@ impl Groups {
         Ok(())
     }
 
-    /// Leaves a group and notifies the other members through the relay. Fails with `group-unknown`,
-    /// `not-member`, `manifest-awaited` or `storage`.
-    pub(crate) async fn leave_group(&self, args: InGroup) -> Result<(), Error> {
+    /// Sends what is queued, then leaves a group and notifies the other members through the relay.
+    /// Fails with `group-unknown`, `not-member`, `messages-unsent`, `manifest-awaited` or `storage`.
+    pub(crate) async fn leave_group(&self, args: DropInGroup) -> Result<(), Error> {
+        if !args.drop_unsent {
+            let conversation = &self.get(&args.group)?.conversation;
+            conversation.send_unsent().await?;
+            conversation.check_all_sent().await?;
+        }
         self.engine(&args.group)?.leave().await?;
         self.context.changed();
         Ok(())
@@ -53,8 +58,12 @@ impl Groups {
         Ok(LeavingWarning { newcomer })
     }
 
-    /// Destroys a group for all its members. Fails with `group-unknown`, `not-member` or `storage`.
-    pub(crate) async fn destroy_group(&self, args: InGroup) -> Result<(), Error> {
+    /// Destroys a group for all its members, without waiting for anything. Fails with
+    /// `group-unknown`, `not-member`, `messages-unsent` or `storage`.
+    pub(crate) async fn destroy_group(&self, args: DropInGroup) -> Result<(), Error> {
+        if !args.drop_unsent {
+            self.get(&args.group)?.conversation.check_all_sent().await?;
+        }
         self.engine(&args.group)?.destroy_group().await?;
         self.context.changed();
         Ok(())

@@ -12,7 +12,7 @@ use sealpost_protocol::link::feed::{
 use super::Phones;
 use super::addressing::{Audiences, Viewer};
 use crate::groups::Directory;
-use crate::view::timeline::{addressee_names, own_offers, quoted_positions};
+use crate::view::timeline::{addressee_names, own_offers, phone_names, quoted_positions};
 use crate::view::{
     GroupView, HistoryEntry, HistoryKind, MessageView, Quote, ReactionView, ReadHistory,
 };
@@ -55,6 +55,10 @@ impl Annotator {
             if let Some(Some(message)) = self.audiences.get(&row.position) {
                 details.to = Some(shortened(addressee_names(&message.addressing)));
                 details.replies_go_to = shortened(directory.reply_names(message, writer));
+                // A computer's receipt doesn't say that its phone has the message.
+                if !phone_names(&message.addressing).is_empty() {
+                    details.receipts = None;
+                }
             }
             let files = self.files.iter().find(|of| of.position == row.position);
             // An edit may change only the part of a long text that the phone fetches separately.

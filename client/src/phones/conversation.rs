@@ -254,6 +254,7 @@ pub(super) fn refusal(error: &Error) -> Option<&'static str> {
     Some(match error.code {
         ErrorCode::MessageUnknown => "messageGone",
         ErrorCode::MessageNotOwn => "notOwn",
+        ErrorCode::MessagesUnsent => "uploading",
         ErrorCode::MessageNotText => "notText",
         ErrorCode::ReactionInvalid => "notEmoji",
         ErrorCode::MessageTooLarge => Refusal::TooLarge.code(),

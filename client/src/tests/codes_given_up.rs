@@ -249,8 +249,8 @@ async fn a_code_ends_with_its_window_whatever_closes_it() {
                     .await
                     .unwrap();
             }
-            WindowEnd::Left => laptop.leave_group(here).await.unwrap(),
-            WindowEnd::Destroyed => phone.destroy_group(there).await.unwrap(),
+            WindowEnd::Left => laptop.leave_group(here.into()).await.unwrap(),
+            WindowEnd::Destroyed => phone.destroy_group(there.into()).await.unwrap(),
             WindowEnd::ClosedBehindTheScreen => engine.cancel_pairing().await.unwrap(),
             WindowEnd::Replaced => drop(engine.start_pairing().await.unwrap()),
         }

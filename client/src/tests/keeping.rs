@@ -85,7 +85,10 @@ async fn who_is_let_in_later_gets_what_is_written_from_then_on() {
 
     // Whoever was in a group and left it keeps nothing there any more.
     let (phone, its_group) = (&pair.phone, &pair.phone_group);
-    let left = phone.controller.leave_group(in_group(its_group)).await;
+    let left = phone
+        .controller
+        .leave_group(in_group(its_group).into())
+        .await;
     left.unwrap();
     settle().await;
     assert_eq!(phone.window.group(its_group).status, GroupStatus::NotJoined);

@@ -64,7 +64,11 @@ async fn a_name_travels_and_a_group_that_is_over_can_be_deleted() {
         refused.err().map(|error| error.code),
         Some(ErrorCode::GroupNotOver)
     );
-    pair.phone.controller.leave_group(delete()).await.unwrap();
+    pair.phone
+        .controller
+        .leave_group(delete().into())
+        .await
+        .unwrap();
     settle().await;
     let left = pair.phone.window.group(&pair.phone_group);
     assert_eq!(left.status, GroupStatus::NotJoined);

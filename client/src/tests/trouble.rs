@@ -137,7 +137,7 @@ async fn a_device_whose_admitter_left_sees_that_it_heard_of_nobody_else() {
     assert_eq!(tablet.window.group(&joined).members.len(), 2);
     laptop
         .controller
-        .leave_group(in_group(group))
+        .leave_group(in_group(group).into())
         .await
         .unwrap();
     settle().await;

@@ -33,6 +33,9 @@ pub struct AddressedMessage {
     pub replies_go_to: Vec<String>,
     /// Whether this computer is an addressee, and doesn't only hold it for a phone or as its author.
     pub is_for_this_computer: bool,
+    /// Whether a phone is an addressee. No receipt then shows that the message has arrived.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_for_phone: bool,
 }
 
 /// The arguments of `send_message_to`.

@@ -116,6 +116,27 @@ pub struct InGroup {
     pub group: String,
 }
 
+/// The arguments of `leave_group`, `destroy_group` and `clear_history`.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct DropInGroup {
+    /// The group.
+    pub group: String,
+    /// Whether to go on where the command would fail with `messages-unsent`.
+    #[serde(default)]
+    #[ts(as = "Option<bool>", optional)]
+    pub drop_unsent: bool,
+}
+
+impl From<InGroup> for DropInGroup {
+    fn from(InGroup { group }: InGroup) -> Self {
+        Self {
+            group,
+            drop_unsent: false,
+        }
+    }
+}
+
 /// The arguments of `dismiss_request`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]

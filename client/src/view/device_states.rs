@@ -44,3 +44,38 @@ pub enum Reach {
     /// Only a relay elsewhere could tell, and relays don't.
     Unknown,
 }
+
+/// Who is known to have one of this device's messages, by name. It is delivered once `confirmed`
+/// isn't empty and the other lists are.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
+pub struct Confirmation {
+    /// The computers that have stored it or, if it has files, have downloaded them.
+    pub confirmed: Vec<String>,
+    /// The computers that haven't said so yet, and the phones that it is addressed to, which never do.
+    pub awaited: Vec<String>,
+    /// The computers that no longer can. One that has left counts only if it was an addressee, or if
+    /// no recipient remains.
+    pub missed: Vec<String>,
+}
+
+/// The arguments of `recipients`.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct ReadRecipients {
+    /// The group.
+    pub group: String,
+    /// The addressees, as for `send_message_to`.
+    pub to: Option<Vec<String>>,
+    /// The position of the message that is answered.
+    pub reply_to: Option<u64>,
+}
+
+/// Who would get a new message.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct Recipients {
+    /// Whether another computer gets it, for itself or for its phone.
+    pub has_computers: bool,
+    /// The names of the phones that it is addressed to.
+    pub phones: Vec<String>,
+}

@@ -64,7 +64,7 @@ pub struct MessageView {
     pub passed_on_by: Option<String>,
     /// The recipients whose copies were taken back, because they or this device left the group.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[ts(skip)]
+    #[ts(as = "Option<Vec<WithdrawnCopy>>", optional)]
     pub withdrawn: Vec<WithdrawnCopy>,
     /// The name of the device that passed the quoted message on.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -211,13 +211,13 @@ pub struct ReadOutbox {
 pub struct OutboxView {
     /// Copies that the relay doesn't have yet, one per message and recipient.
     pub copies: u64,
-    /// Whether the group has never had another member, so that texts are only kept here.
+    /// Whether the group has no other member, so that texts are only kept here.
     pub is_kept: bool,
     /// Whether texts are held until the words of the join are confirmed.
     pub is_held: bool,
-    /// Why the last attempt to send reached no relay.
+    /// Why the last attempt to send reached no relay, or that the disk is full.
     pub error: Option<Error>,
-    /// How far the message is, unless it is gone or all its copies were taken back.
+    /// How far the message is, unless it is unknown or all its copies were taken back.
     pub delivery: Option<DeliveryView>,
 }
 

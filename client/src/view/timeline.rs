@@ -156,6 +156,15 @@ pub(crate) fn addressee_names(addressing: &Addressing) -> Vec<String> {
     names.collect()
 }
 
+/// Returns the names of the addressees that are phones.
+pub(crate) fn phone_names(addressing: &Addressing) -> Vec<String> {
+    let phones = addressing
+        .to
+        .iter()
+        .filter(|to| to.endpoint.phone.is_some());
+    phones.map(|to| to.name.as_str().to_owned()).collect()
+}
+
 pub(crate) fn provenance((position, details): (u64, Details)) -> Provenance {
     Provenance {
         position,
@@ -250,7 +259,7 @@ fn excerpt(text: &str) -> String {
 
 /// Summarises a message's delivery to all recipients. A message without recipients is `Kept`.
 /// Returns `None` if every recipient's copy was withdrawn.
-fn delivery_view(deliveries: &[Delivery]) -> Option<DeliveryView> {
+pub(crate) fn delivery_view(deliveries: &[Delivery]) -> Option<DeliveryView> {
     if deliveries.is_empty() {
         return Some(DeliveryView {
             state: DeliveryState::Kept,

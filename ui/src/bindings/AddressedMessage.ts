@@ -19,4 +19,8 @@ repliesGoTo: Array<string>,
 /**
  * Whether this computer is an addressee, and doesn't only hold it for a phone or as its author.
  */
-isForThisComputer: boolean, };
+isForThisComputer: boolean, 
+/**
+ * Whether a phone is an addressee. No receipt then shows that the message has arrived.
+ */
+isForPhone?: boolean, };

@@ -5,6 +5,7 @@ import type { FileDownload } from "./FileDownload";
 import type { FilesView } from "./FilesView";
 import type { Quote } from "./Quote";
 import type { ReactionView } from "./ReactionView";
+import type { WithdrawnCopy } from "./WithdrawnCopy";
 
 /**
  * One message.
@@ -66,6 +67,10 @@ disappearsAtMs: number | null,
  * The name of the device that passed it on when this one joined. Only that device vouches for it.
  */
 passedOnBy: string | null, 
+/**
+ * The recipients whose copies were taken back, because they or this device left the group.
+ */
+withdrawn?: Array<WithdrawnCopy>, 
 /**
  * The name of the device that passed the quoted message on.
  */

@@ -21,6 +21,7 @@ import type { ContinuePhone } from "./ContinuePhone";
 import type { CopyText } from "./CopyText";
 import type { DataProgress } from "./DataProgress";
 import type { DevicesIn } from "./DevicesIn";
+import type { DropInGroup } from "./DropInGroup";
 import type { EditMessage } from "./EditMessage";
 import type { Exported } from "./Exported";
 import type { FileChanges } from "./FileChanges";
@@ -173,7 +174,7 @@ export interface Commands {
   sendMessageTo: Command<SendMessageTo, SentMessage>;
   /** Returns the latest messages, or those before a position, oldest first. */
   messages: Command<ReadMessages, MessagePage>;
-  /** Deletes a message on this device. */
+  /** Deletes a message on this device. A queued text is still sent, and an unfinished upload fails it with `messages-unsent`. */
   deleteMessage: Command<MessageIn, void>;
   /** Sets this device's reaction to a message, or removes it if `emoji` is absent. */
   react: Command<React, void>;
@@ -295,18 +296,18 @@ export interface Commands {
   wordsDifferent: Command<InGroup, void>;
   /** Deletes a message that this device wrote, for all members. */
   deleteForEveryone: Command<MessageIn, void>;
-  /** Deletes all messages of a group on this device. */
-  clearHistory: Command<InGroup, void>;
+  /** Deletes all messages of a group on this device. Queued texts are still sent, and an unfinished upload fails it with `messages-unsent`. */
+  clearHistory: Command<DropInGroup, void>;
   /** Admits a device that asked to join, and passes on the earlier messages that `history` selects. */
   acceptRequest: Command<AcceptRequest, Accepted>;
   /** Declines a request to join. */
   dismissRequest: Command<JoinRequestIn, void>;
   /** Removes a member, and drops its relay and the servers that it added. It can keep those servers, or start the embedded relay first. */
   removeMemberWith: Command<RemoveMember, void>;
-  /** Leaves a group. */
-  leaveGroup: Command<InGroup, void>;
-  /** Ends a group for all its members. */
-  destroyGroup: Command<InGroup, void>;
+  /** Sends what is queued, then leaves a group. Fails with `messages-unsent` if something [can't be sent](../devices.md#messages-that-havent-been-sent). */
+  leaveGroup: Command<DropInGroup, void>;
+  /** Ends a group for all its members. Fails with `messages-unsent` if something is queued. */
+  destroyGroup: Command<DropInGroup, void>;
   /** Finishes leaving or destroying a group without waiting for the relay, so the others may not be notified. */
   forgetGroup: Command<InGroup, void>;
   /** Deletes this device's data of a group that has ended. */

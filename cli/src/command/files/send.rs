@@ -13,8 +13,8 @@ use super::follow::{Limit, follow};
 use crate::arguments::{Send, is_stream};
 use crate::command::backup::cancelled;
 use crate::command::send::{
-    deadline, note_held, print_queued, reply_position, stays_here, wait_for_receipts,
-    wait_for_relay, wait_until_left,
+    check_recipients, deadline, note_held, print_queued, reply_position, stays_here,
+    wait_for_confirmation, wait_for_relay, wait_until_left,
 };
 use crate::failure::{Exit, Failure};
 use crate::input;
@@ -43,6 +43,11 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     let items = attachments.paths().map(source);
     let items: Vec<_> = items.collect::<Result<_, _>>()?;
     let group = cli.group(args.group.group.as_ref()).await?;
+    if args.reply.is_some() {
+        // The message that it answers may still be on the relay.
+        group.read_inbox().await?;
+    }
+    let is_for_own_phones = check_recipients(&group, args).await?;
     let files = view::SendTransfer {
         group: group.id.clone(),
         items,
@@ -73,7 +78,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     let followed = follow(&group, sent.position, &mut limit, is_done).await;
     note_missing_copy(&group, sent.position).await;
     followed?;
-    if stays_here(&group, args, &outbox, &sent.id).await? {
+    if stays_here(&group, args, &outbox, is_for_own_phones) {
         return Ok(());
     }
     wait_for_offer(&group, sent.id.clone(), &mut limit).await?;
@@ -81,7 +86,9 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         wait_until_left(&group, &sent.id, until, &mut limit.interrupt).await?;
     }
     match limit.deadline.filter(|_| args.delivered) {
-        Some(until) => wait_for_receipts(&group, &sent.id, until, &mut limit.interrupt).await,
+        Some(until) => {
+            wait_for_confirmation(&group, &sent.id, true, until, &mut limit.interrupt).await
+        }
         None => Ok(()),
     }
 }
@@ -145,17 +152,13 @@ async fn queue_directly(
     Ok((sent.await?.ok_or_else(cancelled)?, limit))
 }
 
-/// Fails before a long input is read if a name in `--to` is wrong, or else if the relay takes no
-/// files. Files for this computer's own phone need no relay, so with `--to` the send checks that.
-async fn check_early(group: &OpenGroup<'_>, args: &Send) -> Result<(), Failure> {
-    if args.to.is_empty() {
-        return Ok(group.api.check_files(group.args()).await?);
+/// Fails before a long input is read if the relay takes no files. Files for this computer's own
+/// phone need no relay, so with `--to` the send checks that.
+async fn check_early(group: &OpenGroup<'_>, args: &Send) -> Result<(), Error> {
+    match args.to.is_empty() {
+        true => group.api.check_files(group.args()).await,
+        false => Ok(()),
     }
-    let devices = view::DevicesIn {
-        group: group.id.clone(),
-        to: args.to.clone(),
-    };
-    Ok(group.api.check_addressees(devices).await?)
 }
 
 /// Waits for the message that announces an upload, as for a text.

@@ -1,7 +1,9 @@
 //! Sends and reads a group's messages, which are ordered by their arrival on this device.
 
+use futures_util::TryFutureExt as _;
+use sealpost_engine::core::status::Status;
 use sealpost_engine::group::{ConversationError, Engine, StoredMessage};
-use sealpost_engine::{EngineError, system_rng};
+use sealpost_engine::{EngineError, StorageFault, system_rng};
 use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::Capabilities;
@@ -13,10 +15,10 @@ use crate::groups::files::upload_state;
 use crate::groups::membership::page_rows;
 use crate::groups::relay_state::views_with_rejections;
 use crate::media::passive_file::has_passive_name;
-use crate::view::timeline::{Content, mark_quotes, quoted_positions};
+use crate::view::timeline::{Content, delivery_view, mark_quotes, quoted_positions};
 use crate::view::{
-    DeliveryState, MessagePage, MessageText, MessageView, MessagesAfter, NewText, OutboxView,
-    ReadMessages, ReadOutbox, RetryMessage, SendMessage, SentMessage, read_client_id,
+    DeliveryState, DeliveryView, MessagePage, MessageText, MessageView, MessagesAfter, NewText,
+    OutboxView, ReadMessages, ReadOutbox, RetryMessage, SendMessage, SentMessage, read_client_id,
 };
 
 /// The bytes that the id and the field headers add to a text of 16 KiB or more.
@@ -190,21 +192,35 @@ impl Conversation {
     /// Returns the outbox's size, any reason why it is stalled, and optionally one message's state.
     pub(crate) async fn outbox(&self, args: ReadOutbox) -> Result<OutboxView, Error> {
         let engine = &self.scope.engine;
-        let message = async {
-            match args.message.as_deref().and_then(MessageId::parse) {
-                Some(id) => engine.message(id).await,
-                None => Ok(None),
-            }
-        };
-        let (message, copies) = tokio::try_join!(message, engine.outbox_copies())?;
-        let view = self.views(message).await?.pop();
+        let (delivery, copies, awaits_room) = tokio::try_join!(
+            self.delivery(args.message.as_deref()),
+            engine.outbox_copies().err_into(),
+            engine.awaits_room().err_into()
+        )?;
+        let is_alone = engine.status() == Status::Member && engine.members().is_empty();
         Ok(OutboxView {
             copies,
-            is_kept: engine.is_group_of_one(),
+            is_kept: engine.is_group_of_one() || is_alone,
             is_held: engine.pairing().join.is_some_and(|join| !join.confirmed),
-            error: engine.push_failure().map(Error::from),
-            delivery: view.and_then(|view| view.delivery),
+            error: match awaits_room {
+                true => Some(EngineError::from(StorageFault::Full).into()),
+                false => engine.push_failure().map(Error::from),
+            },
+            delivery,
         })
+    }
+
+    /// Returns how far a message is. It is sent even if the history lacks it, because it has been
+    /// deleted here, has disappeared or waits for room on the disk.
+    pub(crate) async fn delivery(&self, id: Option<&str>) -> Result<Option<DeliveryView>, Error> {
+        let (engine, Some(id)) = (&self.scope.engine, id.and_then(MessageId::parse)) else {
+            return Ok(None);
+        };
+        if let Some(view) = self.views(engine.message(id).await?).await?.pop() {
+            return Ok(view.delivery);
+        }
+        let deliveries = self.deliveries_of(&engine.copy_outcomes(id).await?);
+        Ok(delivery_view(&deliveries).filter(|_| !deliveries.is_empty()))
     }
 
     pub(crate) async fn stalled_copies(&self) -> Result<u64, Error> {

@@ -95,7 +95,7 @@ async fn files_go_from_the_cache_with_their_message() {
             for device in [anna, ben] {
                 device
                     .api()
-                    .clear_history(in_group(&device.group))
+                    .clear_history(in_group(&device.group).into())
                     .await
                     .unwrap();
             }

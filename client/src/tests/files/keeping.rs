@@ -72,7 +72,7 @@ async fn deleting_a_history_removes_its_files_and_unfinished_saves() {
     assert_eq!(names_in(&folder), [&*recipient.group]);
 
     let group = || in_group(&recipient.group);
-    recipient.api().leave_group(group()).await.unwrap();
+    recipient.api().leave_group(group().into()).await.unwrap();
     let is_out = |view: &AppView| find(view, &recipient.group).status == GroupStatus::NotJoined;
     recipient.app.window.until("the end", is_out).await;
     recipient.api().delete_group_history(group()).await.unwrap();
@@ -98,7 +98,9 @@ async fn clearing_a_history_removes_a_save_that_was_paused_before_a_restart() {
         TransferState::Paused
     );
     assert!(!names_in(&downloads).is_empty());
-    let cleared = recipient.api().clear_history(in_group(&recipient.group));
+    let cleared = recipient
+        .api()
+        .clear_history(in_group(&recipient.group).into());
     cleared.await.unwrap();
     assert!(names_in(&downloads).is_empty());
 }

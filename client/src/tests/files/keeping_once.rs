@@ -292,7 +292,7 @@ async fn only_copy_is_forwarded_and_backed_up_and_survives_deletions_and_timers(
         assert!(rows.iter().map(|row| &row.id).eq([&forwarded.id]));
         device
             .api()
-            .clear_history(in_group(&device.group))
+            .clear_history(in_group(&device.group).into())
             .await
             .unwrap();
     }

@@ -159,6 +159,24 @@ impl App {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn phone_is_shown_no_receipt_for_a_message_to_another_phone() {
+    let pair = Pair::new().await;
+    let page = Page::pair(&pair.laptop, &pair.laptop_group).await;
+    let _pixel = Page::pair_as(&pair.phone, &pair.phone_group, "Pixel").await;
+    pass(ACK_DELAY).await;
+    let text = json!({ "text": "code" });
+    let to = ["Moto", "Pixel"];
+    let position = pair.laptop.send_to(&pair.laptop_group, &to, text).await;
+    pass(ACK_DELAY).await;
+    let message = pair.laptop.messages(&pair.laptop_group).await.remove(0);
+    assert_eq!(message.delivery.unwrap().delivered, 1);
+    assert!(message.addressed.unwrap().is_for_phone);
+    let tail = page.tail().await;
+    assert_eq!(details(&tail, position)["to"], json!(to));
+    assert_eq!(details(&tail, position)["receipts"], Value::Null);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn phone_replies_reacts_edits_and_deletes_for_everyone() {
     let pair = Pair::new().await;
     let page = Page::pair(&pair.laptop, &pair.laptop_group).await;
