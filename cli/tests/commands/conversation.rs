@@ -176,7 +176,7 @@ fn mistakes_are_named_and_change_nothing() {
 }
 
 #[test]
-fn waiting_for_delivery_ends_with_the_receipt_and_never_blames_a_member_without_receipts() {
+fn waiting_for_delivery_ends_with_the_receipt_and_names_a_member_without_receipts() {
     let pair = Pair::new();
     pair.fail(
         "host",
@@ -205,11 +205,10 @@ fn waiting_for_delivery_ends_with_the_receipt_and_never_blames_a_member_without_
     drop((anna, ben));
 
     pair.succeed("guest", &["receipts", "off"]);
-    let said = pair.succeed(
-        "host",
-        &["send", "unconfirmed", "--wait", "60", "--delivered"],
-    );
-    assert_eq!(said[2]["no_receipts"], json!(["Ben"]));
+    let send = ["send", "unconfirmed", "--wait", "2", "--delivered"];
+    let ended = Ended::run(pair.folder.path(), "host", &send);
+    assert_eq!((ended.exit, ended.only_code()), (10, "not-confirmed-yet"));
+    assert_eq!(ended.said[2]["no_receipts"], json!(["Ben"]));
 }
 
 #[test]

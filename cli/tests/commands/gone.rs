@@ -195,7 +195,7 @@ async fn leave_finishes_despite_a_full_inbox_and_is_passed_on() {
     scene.fill_inbox();
     scene.text("tablet", &["send", "I have room again"]);
     let _tablet = scene.follow("tablet");
-    let text = scene.text("laptop", &["leave", "--yes"]);
+    let text = scene.text("laptop", &["leave", "--yes", "--drop-unsent"]);
     assert!(text.contains("has left") && text.contains("desk may not have been told"));
     let _desk = scene.follow("desk");
     scene.text("desk", &["send", "back"]);

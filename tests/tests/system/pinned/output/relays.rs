@@ -49,7 +49,7 @@ fn relay_outage(t: &Transcript) {
     tail.expect_where("connection", |line| line["reason"] == "refused");
     tail.stop();
     t.run(&anna, "leave", &[]);
-    t.run(&anna, "leave --yes", &[]);
+    t.run(&anna, "leave --yes --drop-unsent", &[]);
     t.run(&anna, "forget", &[]);
     t.run(&anna, "forget --yes", &[]);
     t.run(&anna, "link new --relay {}", &[&relay.web_url]);
