@@ -169,6 +169,19 @@ describe("the members", () => {
 });
 
 describe("the ways out", () => {
+  it("count the messages that haven't been sent, and drop them only after a tick", async () => {
+    const page = await open("");
+    await openGroup(page, "states");
+    await at(page, "show-members").click();
+    await at(page, "leave-group").click();
+    expect(await at(page, "drop-unsent").count()).toBe(0);
+    await at(page, "confirm-go").click();
+    await expect.poll(() => at(page, "error").innerText()).toMatch(/2\W* messages haven’t gone out yet/);
+    await at(page, "drop-unsent").check();
+    await at(page, "confirm-go").click();
+    await page.locator('[data-testid="ended-group"][data-status="notJoined"]').waitFor();
+  });
+
   itFull("ask once more when somebody came in minutes ago", async () => {
     const page = await open("?scene=fresh-member");
     await at(page, "show-members").click();

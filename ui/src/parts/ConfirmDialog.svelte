@@ -20,7 +20,8 @@
     confirm: string;
     /** What the person has to tick before, where a single press is too little. */
     understood?: string;
-    run: () => Promise<unknown>;
+    /** `dropUnsent` is true once it has failed with `messages-unsent`, and the person has agreed to that loss. */
+    run: (dropUnsent: boolean) => Promise<unknown>;
     onclose: () => void;
     isWide?: boolean;
     /** Choices that belong to the action. */
@@ -30,12 +31,13 @@
 
   let busy = $state(false);
   let isUnderstood = $state(false);
+  let dropUnsent = $state(false);
   let failure = $state.raw<AppError | null>(null);
 
   async function go(): Promise<void> {
     const told = onclose;
     busy = true;
-    failure = await attempt(run);
+    failure = await attempt(() => run(dropUnsent));
     busy = false;
     if (failure === null) told();
   }
@@ -60,6 +62,9 @@
     <label class="check"><input type="checkbox" bind:checked={isUnderstood} data-testid="understood" /><span>{understood}</span></label>
   {/if}
   {#if failure}<ErrorText error={failure} />{/if}
+  {#if failure?.code === "messages-unsent"}
+    <label class="check"><input type="checkbox" bind:checked={dropUnsent} data-testid="drop-unsent" /><span>{t("confirm-drop-unsent")}</span></label>
+  {/if}
   <div class="actions">
     <button type="button" class="button" onclick={onclose} data-testid="confirm-cancel">{t("cancel")}</button>
     <button type="button" class="button danger" disabled={busy || (understood !== undefined && !isUnderstood)} onclick={go} data-testid="confirm-go">{confirm}</button>

@@ -1,6 +1,7 @@
 <!-- Asks before a message is deleted on this device. -->
 <script lang="ts">
   import type { MessageView } from "../bindings/MessageView";
+  import { deleteHere } from "../conversation/deleting";
   import { useDesk } from "../desk";
   import { isFileMessage } from "../files/offer";
   import { t } from "../text";
@@ -17,10 +18,10 @@
   const desk = useDesk();
   const hasFiles = $derived(isFileMessage(message));
 
-  async function remove(): Promise<void> {
+  async function remove(dropUnsent: boolean): Promise<void> {
     // This dialog may be gone with its message before the app answers.
     const done = ondeleted;
-    await desk.api.deleteMessage({ group, position: message.position });
+    await deleteHere(desk.api, { group, position: message.position }, dropUnsent);
     desk.say(t("message-deleted"));
     done?.();
   }

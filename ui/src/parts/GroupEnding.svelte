@@ -67,7 +67,7 @@
     doesNot={[t("leave-not-history"), ...(isAlone ? [] : [t("leave-not-others"), t("leave-not-full")])]}
     {...recent === null ? {} : { understood: t("leave-recent-anyway") }}
     confirm={t("leave-group")}
-    run={() => desk.api.leaveGroup({ group: group.id }).then(showOutcome)}
+    run={(dropUnsent) => desk.api.leaveGroup({ group: group.id, dropUnsent }).then(showOutcome)}
     onclose={() => (asking = null)}
   />
 {:else if asking === "destroy"}
@@ -77,7 +77,7 @@
     doesNot={[t("destroy-not-history"), t("destroy-not-offline"), t("destroy-not-back")]}
     understood={t("destroy-understood")}
     confirm={t("destroy-group")}
-    run={() => desk.api.destroyGroup({ group: group.id }).then(showOutcome)}
+    run={(dropUnsent) => desk.api.destroyGroup({ group: group.id, dropUnsent }).then(showOutcome)}
     onclose={() => (asking = null)}
   />
 {:else if asking === "forget"}

@@ -4,13 +4,18 @@ import type { GroupView } from "../bindings/GroupView";
 import type { HistoryPage } from "../bindings/HistoryPage";
 import type { LeavingWarning } from "../bindings/LeavingWarning";
 import { checkAccess } from "./access_commands";
-import type { Args, SampleState } from "./app";
+import { type Args, refusal, type SampleState } from "./app";
 import { pageOf, sampleHistory } from "./lists";
 
 const RECENT_MS = 10 * 60_000;
 
 export function groupCommands(app: SampleState) {
   const end = (id: unknown, statusReason: GroupView["statusReason"]): void => app.change(String(id), { status: "notJoined", statusReason });
+  const endIfSent = ({ group: id, dropUnsent }: Args, reason: GroupView["statusReason"]): void => {
+    const count = app.rows(id).filter(({ delivery }) => delivery?.state === "waiting").length;
+    if (count > 0 && dropUnsent !== true) throw refusal("messages-unsent", { count });
+    end(id, reason);
+  };
   return {
     compare_code: () => ({ code: "27841 03392 71950 46618 90233 15507" }),
     membership_history: ({ group: id, before, limit }: Args): HistoryPage => {
@@ -18,8 +23,8 @@ export function groupCommands(app: SampleState) {
       return { entries: items, next };
     },
     leaving_warning: ({ group: id }: Args): LeavingWarning => ({ newcomer: newcomerOf(app.group(id)) }),
-    leave_group: ({ group: id }: Args) => end(id, "left"),
-    destroy_group: ({ group: id }: Args) => end(id, "destroyed"),
+    leave_group: (args: Args) => endIfSent(args, "left"),
+    destroy_group: (args: Args) => endIfSent(args, "destroyed"),
     forget_group: ({ group: id }: Args) => end(id, "left"),
     delete_group_history: ({ group: id }: Args) => app.remove(id),
     rename_group: ({ group: id, name }: Args) => app.change(String(id), { name: String(name) }),

@@ -18,8 +18,8 @@
     desk.groupAction = null;
   }
 
-  async function clear(): Promise<void> {
-    await desk.api.clearHistory({ group: group.id });
+  async function clear(dropUnsent: boolean): Promise<void> {
+    await desk.api.clearHistory({ group: group.id, dropUnsent });
     desk.say(t("clear-done"));
   }
 </script>

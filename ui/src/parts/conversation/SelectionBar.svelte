@@ -1,6 +1,7 @@
 <!-- What can be done with the selected messages. Stands in for the composer. -->
 <script lang="ts">
   import type { MessageActions } from "../../conversation/actions.svelte";
+  import { deleteHere } from "../../conversation/deleting";
   import { useDesk } from "../../desk";
   import { isFileMessage } from "../../files/offer";
   import { attempt } from "../../state.svelte";
@@ -25,10 +26,10 @@
     desk.trouble = await attempt(async () => (await desk.files.saving.saveMany(group, files)) && selected.clear());
   }
 
-  async function remove(): Promise<void> {
+  async function remove(dropUnsent: boolean): Promise<void> {
     // This bar is gone with the last selected message.
     const [from, all] = [group, messages];
-    for (const { position } of all) await desk.api.deleteMessage({ group: from, position });
+    for (const { position } of all) await deleteHere(desk.api, { group: from, position }, dropUnsent);
     desk.say(t("message-deleted"));
   }
 </script>
