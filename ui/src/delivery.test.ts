@@ -60,6 +60,18 @@ describe("the state of an own message", () => {
     expect(deliveryStage(delivery("sending", [{ ...stored, state: "sending" }]))).toBe("delivered");
   });
 
+  it("has two ticks or an eye only once every recipient has confirmed", () => {
+    const stage = (...list: RecipientView[]): string => deliveryStage(delivery("onRelay", list));
+    expect([stage(stored, silent), stage(seen, { ...silent, isAwaited: true })]).toEqual(["onRelay", "onRelay"]);
+    expect([stage(stored, stored), stage(seen, stored)]).toEqual(["delivered", "read"]);
+  });
+
+  it("doesn't take a computer's receipt for its phone's", () => {
+    const addressed = { position: 1, to: ["Pixel"], repliesGoTo: [], isForThisComputer: false, isForPhone: true };
+    const view = deliveryOf({ kind: "text", delivery: delivery("onRelay", [seen]), addressed });
+    expect(view && [deliveryStage(view), deliverySummary(view)]).toEqual(["onRelay", "On relay"]);
+  });
+
   it("never claims more than the relay for a recipient without a receipt", () => {
     expect(recipients("waiting", "sending", "onRelay", "failed").map((one) => plain(recipientSummary(one)))).toEqual([
       "Waits on this computer",

@@ -31,8 +31,10 @@ const reasonKeys: Record<FailureReason, string> = {
 };
 
 /** A message's delivery as the window shows it. A copy on this computer's own relay is still waiting. */
-export function deliveryOf(message: Pick<MessageView, "kind" | "delivery" | "downloads" | "waitsHereFor">): DeliveryView | null {
-  const delivery = message.kind === "files" && message.delivery !== null ? withDownloads(message.delivery, message.downloads) : message.delivery;
+export function deliveryOf(message: Pick<MessageView, "kind" | "delivery" | "downloads" | "waitsHereFor" | "addressed">): DeliveryView | null {
+  const confirmed = message.kind === "files" && message.delivery !== null ? withDownloads(message.delivery, message.downloads) : message.delivery;
+  // A computer's receipt doesn't say that its phone has the message.
+  const delivery = confirmed !== null && message.addressed?.isForPhone === true ? { ...confirmed, delivered: 0, read: 0 } : confirmed;
   const isHere = (one: RecipientView): boolean => one.state === "onRelay" && one.deliveredAtMs === null && message.waitsHereFor?.includes(one.member) === true;
   if (delivery?.recipients.some(isHere) !== true) return delivery;
   const recipients = delivery.recipients.map((one): RecipientView => (isHere(one) ? { ...one, state: "waiting" } : one));
@@ -56,10 +58,9 @@ function withDownloads(delivery: DeliveryView, downloads: MessageView["downloads
   return { ...delivery, recipients, delivered: count("deliveredAtMs"), read: count("readAtMs") };
 }
 
-/** The mark of a message. Receipts count once no copy is left on this device. */
-export function deliveryStage({ state, delivered, read, recipients }: DeliveryView): Stage {
-  const isOut = recipients.every((one) => one.state === "onRelay" || one.deliveredAtMs !== null);
-  if (delivered === 0 || !isOut) return state;
+/** The mark of a message, which is that of its least advanced recipient. One reader is enough for the eye. */
+export function deliveryStage({ state, delivered, read, total }: DeliveryView): Stage {
+  if (delivered === 0 || delivered < total) return state;
   return read > 0 ? "read" : "delivered";
 }
 
@@ -72,6 +73,7 @@ export function deliverySummary(delivery: DeliveryView, hasFiles = false): strin
   const { onRelay, total } = delivery;
   const state = deliveryStage(delivery);
   if (state === "delivered" || state === "read") return total === 1 ? receiptText(state, hasFiles) : receiptsText(delivery, hasFiles);
+  if (state === "onRelay" && delivery.delivered > 0) return receiptsText(delivery, hasFiles);
   if (state === "kept") return t(stateKeys.kept);
   const done = onRelay > 0 ? [t("delivery-on-relay", { count: onRelay, total })] : [];
   if (state === "onRelay") return total === 1 ? t(stateKeys.onRelay) : done.join("");

@@ -58,6 +58,7 @@ const reasonKeys: Record<string, string> = {
   notShared: "page-refused-not-shared",
   relayTooOld: "page-refused-relay-old",
   tooLarge: "delivery-too-large",
+  uploading: "page-refused-uploading",
 };
 
 /** `key`, or its message's `.server` variant if there is one and the page came over HTTPS. */

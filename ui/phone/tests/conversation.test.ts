@@ -64,7 +64,7 @@ describe("the page shows", () => {
     await scene.sees("state", "too large");
     expect(await page.getByTestId("state").evaluateAll((all) => all.map((one) => one.dataset["sign"]))).toEqual([
       "onRelay",
-      "delivered",
+      "onRelay",
       "read",
       "failed",
     ]);

@@ -43,10 +43,11 @@ export function stateOf({ kept, own, album }: ConversationRow, desktop: string):
   const words = deliveryLine(delivery, desktop, receipts);
   if (delivery.state === "failed") return { sign: "failed", words, tone: "bad" };
   if (delivery.state === "kept") return { sign: "kept", words, tone: "" };
-  // One receipt is enough, because some members send none.
-  if (receipts !== null)
+  if (receipts !== null && receipts.delivered >= delivery.total)
     return receipts.read > 0 ? { sign: "read", words, tone: "read" } : { sign: "delivered", words, tone: "" };
-  return delivery.onRelay > 0 ? { sign: "onRelay", words, tone: "" } : { sign: "waiting", words, tone: "waiting" };
+  return delivery.onRelay >= delivery.total
+    ? { sign: "onRelay", words, tone: "" }
+    : { sign: "waiting", words, tone: "waiting" };
 }
 
 /** A phone's message for its computer, or for that one's other phones, needs no relay. */

@@ -6,7 +6,7 @@
   import type { MessageActions } from "../../conversation/actions.svelte";
   import { deliveryOf } from "../../delivery";
   import { cleanName } from "../../names";
-  import { formatMoment, formatTime, isoTime, t } from "../../text";
+  import { formatList, formatMoment, formatTime, isoTime, t } from "../../text";
   import DeliveryState from "../DeliveryState.svelte";
   import Icon from "../Icon.svelte";
   import Tip from "./Tip.svelte";
@@ -26,6 +26,8 @@
   const delivery = $derived(
     (isOwn && !message.addressed) || message.delivery?.state !== "kept" ? deliveryOf(message) : null,
   );
+  // A member that has left doesn't matter for a message to the group, unless no recipient remains.
+  const missed = $derived(message.delivery === null || message.addressed ? (message.withdrawn ?? []) : []);
   // Written anew when the computer comes into another time zone.
   const times = $derived.by(() => {
     void clock.zone;
@@ -51,6 +53,13 @@
       <Icon name="timer" size="small" /><Tip
         text={t("message-disappears", { moment: formatMoment(message.disappearsAtMs) })}
       />
+    </span>
+  {/if}
+  {#if missed.length > 0}
+    <span class="sign" data-testid="not-sent">
+      <Icon name="failed" size="small" />{t("delivery-withdrawn", {
+        names: formatList(missed.map(({ name }) => cleanName(name))),
+      })}
     </span>
   {/if}
   {#if delivery}
