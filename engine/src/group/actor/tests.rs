@@ -652,6 +652,8 @@ async fn delayed_send_is_stored_and_announced_once_there_is_room() {
         .shared
         .notices
         .listen(move |event| drop(told.send(event)));
+    // The first sweep would share the send's commit.
+    actor.turn(None);
     actor.group.store.hide_tables(true);
     // Without recipients, no push causes another write.
     actor.turn(Some(Input::Call(Box::new(|device, now_ms, _| {
