@@ -26,7 +26,9 @@ impl World {
         let (target, device) = (self.pick(files)?, &self.devices[actor]);
         eprintln!("    message {}", marker_of(&target).message);
         let (api, at) = (device.api(), || device.at(target.position));
-        api.remove_file_copy(at()).await.unwrap();
+        if let Err(error) = api.remove_file_copy(at()).await {
+            assert_eq!(error.reason, "copyNeeded");
+        }
         // A transfer whose recipients were all removed has been withdrawn.
         api.fetch_file(at()).await.ok()?;
         until_some("the download waits or ends", async || {

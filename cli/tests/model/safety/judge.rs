@@ -89,7 +89,7 @@ impl Household {
             let is_told = computer.issues().await.into_iter().any(|issue| {
                 issue.code == "noRoomForFiles.sent" && issue.position == Some(message.position)
             });
-            let is_safe = transfer_of(&message).unwrap().is_kept || !message.downloads.is_empty();
+            let is_safe = transfer_of(&message).unwrap().is_kept;
             let verdict = is_safe || (is_told && computer.is_low_on_space);
             verdict
                 .then_some(())

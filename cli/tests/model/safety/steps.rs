@@ -394,7 +394,7 @@ impl Household {
     }
 }
 
-/// Whether a command has failed only because it got no confirmation for its message.
+/// Whether a command has failed only because its addressee has gone.
 fn is_unconfirmed(output: &Output) -> bool {
-    String::from_utf8_lossy(&output.stderr).contains("not-confirmed")
+    String::from_utf8_lossy(&output.stderr).contains("recipient-gone")
 }

@@ -4,8 +4,8 @@ use std::iter::repeat_n;
 
 use sealpost_client::Error;
 use sealpost_client::view::{
-    AcceptRequest, AddRelay, GroupStatus, HistoryChoice, ReceiptChoice, RelayIn, RemoveMember,
-    RenameGroup, SendMessage, SendMessageTo, SetDeviceName, SetReceipts, SetTimer,
+    AcceptRequest, AddRelay, DropInGroup, GroupStatus, HistoryChoice, ReceiptChoice, RelayIn,
+    RemoveMember, RenameGroup, SendMessage, SendMessageTo, SetDeviceName, SetReceipts, SetTimer,
 };
 use sealpost_testkit::wait::until_async;
 
@@ -270,8 +270,12 @@ impl Year {
             stand_in: false,
         };
         removal.keep_servers = true;
+        let leaving = DropInGroup {
+            group: device.group.clone(),
+            drop_unsent: true,
+        };
         let result = match target == actor {
-            true => device.api().leave_group(device.args()).await,
+            true => device.api().leave_group(leaving).await,
             false => device.api().remove_member_with(removal).await,
         };
         eprintln!("    device {target}: {result:?}");

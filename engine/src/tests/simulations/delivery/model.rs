@@ -342,6 +342,7 @@ impl Model {
             | DeliveryIssue::StoreRestored
             | DeliveryIssue::StoreRepaired
             | DeliveryIssue::StoreReset
+            | DeliveryIssue::NoRoomForFiles { .. }
             | DeliveryIssue::AwayTooLong { .. } => {
                 Err(format!("an issue without its cause: {}", issue.code()))
             }
