@@ -318,7 +318,7 @@ api! {
         cancel_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel(args.position).await?);
         /// Cancels a download or a save, but never deletes the transfer on the relay.
         cancel_download(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel_download(args.position).await?);
-        /// Removes a transfer's copy from the profile, even the last one. Does nothing while an upload or a save needs it.
+        /// Removes a transfer's copy from the profile, even the last one. Fails while an upload or a save needs it.
         remove_file_copy(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.remove_copy(args.position).await?);
         /// Returns the disk space that transfers use in the profile.
         file_space() -> FileSpace = this.client.groups.file_space(false).await;

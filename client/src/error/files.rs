@@ -98,6 +98,7 @@ impl From<TransferError> for Error {
                 E::CaptionTooLong.with_number("max", limit::CAPTION_BYTES_MAX)
             }
             TransferError::NotHere => E::FileUnavailable.of_kind("notHere"),
+            TransferError::CopyNeeded => E::FileUnavailable.of_kind("copyNeeded"),
             TransferError::Engine(error) => error.into(),
             TransferError::RepliedMessageUnknown => E::MessageUnknown.into(),
             _ => E::Internal.into(),

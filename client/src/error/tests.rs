@@ -317,6 +317,7 @@ fn errors_of_files() {
         T::DiskFull => "storage/full kind=full",
         T::CaptionTooLong => "caption-too-long max",
         T::NotHere => "file-unavailable/notHere kind=notHere",
+        T::CopyNeeded => "file-unavailable/copyNeeded kind=copyNeeded",
         T::Engine(EngineError::Closed) => "closed",
         T::RepliedMessageUnknown => "message-unknown",
     }

@@ -178,17 +178,17 @@ impl Transfers {
         .await
     }
 
-    /// Removes the copy in the profile, unless an upload or a save needs it, although it may be the
-    /// last one. No other is made automatically.
+    /// Removes the copy in the profile, although it may be the last one. No other is made
+    /// automatically.
     ///
     /// # Errors
     ///
-    /// As [`Self::fetch`].
+    /// As [`Self::fetch`]. [`TransferError::CopyNeeded`] during an unfinished upload or save.
     pub async fn remove_copy(&self, position: u64) -> Result<(), TransferError> {
         self.change(position, |transfer| {
             let (plan, held) = transfer.plan();
             if plan.needs_copy(held) {
-                return Ok(());
+                return Err(TransferError::CopyNeeded);
             }
             transfer.remove_chunks()?;
             transfer.update(|record| {
@@ -292,7 +292,7 @@ impl Transfers {
     }
 
     /// Counts the transfers that can't be read here, and that no member but `member` is known to
-    /// have: its own, or all if it is the only other one.
+    /// have: its own and those of former members, or all if it is the only other one.
     ///
     /// # Errors
     ///
@@ -300,12 +300,12 @@ impl Transfers {
     pub async fn count_only_on(&self, member: &MemberId) -> Result<u64, TransferError> {
         let (is_only_other, mut count) = (self.group.engine.members().len() == 1, 0);
         for row in self.rows_from(0).await? {
-            let is_concerned = (is_only_other || row.author == *member) && !row.is_history;
-            if is_concerned && !row.is_cancelled {
+            let is_concerned = is_only_other || row.author == *member || row.departure.is_some();
+            if is_concerned && !row.is_history && !row.is_cancelled {
                 let transfer = self.group.read_stored(row.position).await?;
                 let (plan, held) = transfer.plan();
                 let is_lost = plan.failure.is_some_and(Failure::is_final);
-                count += u64::from(!plan.is_readable(held) && !plan.is_saved && !is_lost);
+                count += u64::from(!plan.is_readable(held) && !is_lost);
             }
         }
         Ok(count)

@@ -41,6 +41,9 @@ pub enum TransferError {
     /// The message that is being replied to no longer exists.
     #[error("no such message")]
     RepliedMessageUnknown,
+    /// An unfinished upload or save needs the copy in the profile.
+    #[error("the copy is still needed")]
+    CopyNeeded,
 }
 
 impl TransferError {
@@ -97,6 +100,7 @@ impl From<TransferError> for Fault {
             TransferError::Engine(_) => Self::Connection,
             TransferError::Unknown
             | TransferError::CaptionTooLong
+            | TransferError::CopyNeeded
             | TransferError::NotHere
             | TransferError::RepliedMessageUnknown => Failure::Storage.into(),
         }

@@ -483,10 +483,11 @@ impl Group {
                     .check_room(access.layout().chunks(), reserve)
                     .is_ok()
             };
-            // While no relay answers, the caller can't wait for an upload to know that it is safe.
+            // The caller can't wait for an upload while no relay answers, or the words are unconfirmed.
+            let is_held = (self.engine.pairing().join).is_some_and(|join| !join.confirmed);
             if access.content_bytes() > SMALL_BYTES_MAX
                 && is_uploaded
-                && (limits.is_some() || !fits())
+                && ((limits.is_some() && !is_held) || !fits())
             {
                 record.plan.has_source = true;
                 record.plan.handle_custody();

@@ -45,12 +45,6 @@ export function isUnfinished(transfer: TransferView): boolean {
   return isRunning(transfer) || transfer.state === "waiting" || transfer.state === "paused";
 }
 
-/** Whether `remove_file_copy` has left the copy, or a part of it, to an unfinished upload or save. */
-export function hasCopyStayed(transfer: TransferView): boolean {
-  const awaitsSource = transfer.failure?.code === "file-source-unusable" && !hasFailedAs(FINAL, transfer);
-  return transfer.isKept || transfer.savingTo !== null || isUnfinished(transfer) || awaitsSource;
-}
-
 /** Whether the files are on this computer, or can still get here. */
 export function isObtainable(transfer: TransferView): boolean {
   return transfer.isReadable || transfer.saved.length > 0 || !hasFailedAs([...FINAL, ...GONE], transfer);

@@ -110,7 +110,8 @@ export class SampleFiles {
       },
       remove_file_copy: (args: Args) => {
         const { transfer } = this.#message(args);
-        if (!isUnfinished(transfer)) change({ isKept: false, isReadable: false })(args);
+        if (isUnfinished(transfer)) throw refusal("file-unavailable", { kind: "copyNeeded" });
+        change({ isKept: false, isReadable: false })(args);
       },
       ...this.#storageCommands(),
       set_auto_fetch: ({ bytes }: Args) =>

@@ -1,10 +1,8 @@
 //! `files free`: deletes the copies that only duplicate ordinary files, or one copy by name.
 
-use sealpost_client::view::{FileSpace, TransferState, TransferView};
-use sealpost_client::{Error, ErrorCode};
+use sealpost_client::view::FileSpace;
 use serde_json::Value;
 
-use super::follow::is_running;
 use super::{message_at, print, unknown};
 use crate::failure::Failure;
 use crate::invocation::Invocation;
@@ -26,11 +24,8 @@ pub(super) async fn one(group: &OpenGroup<'_>, position: u64, yes: bool) -> Resu
         .confirm(yes, &mut None, group.output)
         .await?;
     let before = group.api.file_space().await?;
-    group.api.remove_file_copy(group.at(position)).await?;
-    if has_stayed(&group.api.file_status(group.at(position)).await?) {
-        let error = Error::new(ErrorCode::FileUnavailable).with_reason("copyNeeded");
-        return Err(Failure::from(error).with("position", position));
-    }
+    let removed = group.api.remove_file_copy(group.at(position)).await;
+    removed.map_err(|error| Failure::from(error).with("position", position))?;
     let after = group.api.file_space().await?;
     let space = FileSpace {
         freed_bytes: before.used_bytes.saturating_sub(after.used_bytes),
@@ -38,15 +33,4 @@ pub(super) async fn one(group: &OpenGroup<'_>, position: u64, yes: bool) -> Resu
     };
     let report = FreedReport::new(space, true);
     group.output.print(Report::FilesFreed(report))
-}
-
-/// Whether `remove_file_copy` has left the copy, or a part of it, to an unfinished upload or save.
-fn has_stayed(transfer: &TransferView) -> bool {
-    let awaits_source = (transfer.failure.as_ref())
-        .is_some_and(|it| it.code == ErrorCode::FileSourceUnusable && it.reason != "changed");
-    transfer.is_kept
-        || transfer.saving_to.is_some()
-        || transfer.state == TransferState::Paused
-        || is_running(transfer.state)
-        || awaits_source
 }

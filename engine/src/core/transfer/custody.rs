@@ -101,11 +101,13 @@ impl Custody {
         delay_ms.saturating_sub(now_ms.abs_diff(self.stored_at_ms))
     }
 
-    /// Whether this device can't count on another one to keep the files.
+    /// Whether this device can't count on another one to keep the files. A recent download says
+    /// little, because it may lie in a downloads folder while the user deletes the original.
     fn is_endangered(&self, now_ms: u64) -> bool {
+        let is_recent = now_ms < self.expires_at_ms;
         match self.held.is_own {
-            true => !self.is_downloaded,
-            false => self.is_author_gone || (!self.is_passed_on && now_ms < self.expires_at_ms),
+            true => is_recent || !self.is_downloaded,
+            false => self.is_author_gone || (is_recent && !self.is_passed_on),
         }
     }
 
@@ -208,8 +210,10 @@ mod tests {
         let mut sent = sent();
         assert!(sent.need(START_MS) == Need::Copy && sent.is_urgent(START_MS));
         sent.is_downloaded = true;
-        assert!(sent.need(START_MS) == Need::Copy && !sent.is_urgent(START_MS));
-        assert!(sent.reserved_bytes(START_MS) > RESERVED_BYTES);
+        assert!(sent.need(START_MS) == Need::Copy && sent.is_urgent(START_MS));
+        let later_ms = sent.expires_at_ms;
+        assert!(sent.need(later_ms) == Need::Copy && !sent.is_urgent(later_ms));
+        assert!(sent.reserved_bytes(later_ms) > RESERVED_BYTES);
         sent.is_kept_once = true;
         assert_eq!(sent.need(START_MS), Need::UnlessSafe);
         sent.plan.upload = UploadState::Withdrawn;

@@ -64,7 +64,8 @@ impl Store {
     /// The recipients that haven't reported the download of one of this device's finished uploads.
     pub(crate) fn slow_downloaders(&self) -> Result<Vec<MemberId>, StorageFault> {
         let sql = "SELECT DISTINCT member FROM delivery WHERE position IN (
-                       SELECT position FROM transfer WHERE stored_at_ms > ?1 AND stage = 'finished'
+                       SELECT position FROM transfer
+                       WHERE (stored_at_ms > ?1 OR stored_at_ms IS NULL) AND stage = 'finished'
                    ) AND state IN ('waiting', 'onRelay') AND downloaded_ms IS NULL";
         let since_ms = self.time().saturating_sub(TRANSFER_LIFE_MS_MAX);
         let members = self.connection.column(sql, [integer(since_ms)])?;
