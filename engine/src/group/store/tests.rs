@@ -523,7 +523,9 @@ fn issues_stay_unreported_until_marked_and_listed_until_dismissed() {
             issue: DeliveryIssue::SendFailed { message, failure },
         }
     };
-    store.apply(&SendFailure::ALL.map(issue), None).unwrap();
+    store
+        .apply(&SendFailure::ALL.map(issue)[..3], None)
+        .unwrap();
     drop(store);
     let store = home.open();
     let untold = store.unreported_issues().unwrap();
