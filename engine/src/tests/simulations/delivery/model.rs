@@ -321,7 +321,7 @@ impl Model {
             {
                 Ok(())
             }
-            DeliveryIssue::DeviceCopied
+            DeliveryIssue::DeviceCopied | DeliveryIssue::StoreRestored
                 if self.is_copied(device) || self.rewound.contains(&device) =>
             {
                 Ok(())
@@ -336,7 +336,7 @@ impl Model {
             {
                 Ok(())
             }
-            // The keys' own marker is the shell's, and a store in memory has no pages to damage.
+            // A store in memory has no pages to damage.
             DeliveryIssue::IdReused { .. }
             | DeliveryIssue::DeviceCopied
             | DeliveryIssue::StoreRestored

@@ -21,7 +21,9 @@ impl World {
             // A join request can be repeated, and a message can overtake its author's admission.
             DeliveryIssue::Unauthorized => true,
             // The run that the backup doesn't know may have left a marker on a relay.
-            DeliveryIssue::DeviceCopied => self.account.restored.contains(&node),
+            DeliveryIssue::DeviceCopied | DeliveryIssue::StoreRestored => {
+                self.account.restored.contains(&node)
+            }
             DeliveryIssue::AwayTooLong { .. } => {
                 matches!(self.ending, Ending::Absence | Ending::IdleWeeks)
             }
