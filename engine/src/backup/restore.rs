@@ -178,7 +178,7 @@ impl<'a> Staging<'a> {
             }
             match (record, writer.as_mut()) {
                 (Kind::Group(group), _) => {
-                    finish_writer(writer.take())?;
+                    finish_writer(writer.take(), &head)?;
                     if groups.len() == GROUPS_MAX {
                         return Err(BackupError::Damaged);
                     }
@@ -205,7 +205,7 @@ impl<'a> Staging<'a> {
             }
         }
         from.finish()?;
-        finish_writer(writer)?;
+        finish_writer(writer, &head)?;
         Ok(outcome(&head, groups, messages))
     }
 
@@ -266,8 +266,8 @@ impl Drop for Staging<'_> {
     }
 }
 
-fn finish_writer(writer: Option<HistoryWriter>) -> Result<(), BackupError> {
-    writer.map_or(Ok(()), |writer| Ok(writer.finish()?))
+fn finish_writer(writer: Option<HistoryWriter>, head: &ProfilePart) -> Result<(), BackupError> {
+    writer.map_or(Ok(()), |writer| Ok(writer.finish(head.made_at_ms)?))
 }
 
 fn of_copy(error: TransferError) -> BackupError {

@@ -260,8 +260,8 @@ async fn a_history_comes_back_whole_under_other_keys_and_as_a_member_of_nothing(
     // Position 4 of the old history is the third one here.
     assert_eq!(is.read_position().await.unwrap(), 3);
     let issues = is.delivery_issues(9).await.unwrap();
-    assert_eq!(issues.len(), 1);
-    assert_eq!(issues[0].issue.code(), "sendFailed.expired");
+    let codes = Vec::from_iter(issues.iter().map(|listed| listed.issue.code()));
+    assert_eq!(codes, ["storeRestored", "sendFailed.expired"]);
     is.close().await;
     was.close().await;
 }

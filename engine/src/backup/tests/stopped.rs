@@ -428,7 +428,7 @@ async fn names_and_numbers_from_a_file_are_tamed() {
     let issues = group.delivery_issues(9).await.unwrap();
     let found: Vec<_> = issues
         .iter()
-        .map(|listed| (listed.at_ms, listed.issue.detail().unwrap().into_owned()))
+        .filter_map(|listed| Some((listed.at_ms, listed.issue.detail()?.into_owned())))
         .collect();
     let since = TIME_MS_MAX.to_string();
     let said = "x".repeat(NAME_BYTES_MAX);

@@ -436,8 +436,16 @@ impl HistoryWriter {
         self.count_row()
     }
 
-    /// Makes the store durable and closes it.
-    pub(crate) fn finish(self) -> Result<(), RestoreFault> {
+    /// Notes that the messages since `made_at_ms` are missing, makes the store durable and closes it.
+    pub(crate) fn finish(mut self, made_at_ms: u64) -> Result<(), RestoreFault> {
+        let code = DeliveryIssue::StoreRestored.code();
+        let sql = "DELETE FROM delivery_issue WHERE code = ?1";
+        self.store.connection.write(sql, [code])?;
+        self.issue(&IssuePart {
+            at_ms: made_at_ms,
+            code: code.to_owned(),
+            ..IssuePart::default()
+        })?;
         let connection = &self.store.connection;
         connection
             .execute(
