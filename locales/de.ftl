@@ -568,6 +568,8 @@ delivery-malformed = das Relay konnte sie nicht lesen
     .action = Aktualisiere Sealpost auf diesem Gerät und schreibe sie noch einmal.
 delivery-expired = 30 Tage lang nicht angenommen
     .action = Das Relay war 30 Tage lang nicht zu erreichen. Prüfe es und schreibe sie noch einmal.
+delivery-lost = beim Wiederherstellen des anderen Geräts verloren
+    .action = Das Gerät wurde auf einen früheren Stand zurückgesetzt. Wenn du weißt, warum, sende die Nachricht noch einmal.
 undelivered = nicht rechtzeitig zugestellt
     .action = Das Relay oder das andere Gerät war 30 Tage lang nicht zu erreichen, oder eine Uhr geht falsch. Prüfe das. Geht die Nachricht dann nicht hinaus, sende sie noch einmal.
 rejection-inbox-full = { $whom ->
@@ -2867,15 +2869,18 @@ issue-send-failed-malformed = Eine Nachricht wurde nicht zugestellt: Das Relay k
 issue-send-failed-expired = Eine Nachricht wurde nicht zugestellt: 30 Tage sind vergangen
     .why = Dieses Gerät konnte sie in dieser Zeit nicht an das Relay übergeben.
     .action = Prüfe die Verbindung zum Relay und sende sie noch einmal.
+issue-send-failed-lost = Ein anderes Gerät hat Nachrichten von diesem verloren
+    .why = Es wurde aus einer älteren Kopie seiner Daten wiederhergestellt.
+    .action = Öffne die Zustellprobleme, um sie noch einmal zu senden.
 issue-id-reused = Zwei verschiedene Nachrichten tragen dieselbe Nummer
     .why = Das Gerät des Absenders gibt es zweimal, oder sein Programm hat einen Fehler. Nur die erste Nachricht wurde gezeigt.
     .action = Bitte den Absender, die zweite noch einmal zu senden und nur ein Gerät zu benutzen.
 issue-device-copied = Dieses Gerät läuft zweimal
     .why = Ein anderes Programm benutzt die Schlüssel dieses Geräts: Sein Profil wurde kopiert. Das Relay gibt jede Nachricht an eines der beiden, so dass beiden welche fehlen können.
     .action = Beende eines der beiden und lösche sein Profil. Um beide Computer zu benutzen, kopple den zweiten als eigenes Gerät.
-issue-store-restored = Die Daten dieser Gruppe sind älter als ihre Schlüssel
-    .why = Sie stammen aus einer Sicherung oder sind eine Kopie, und eine andere wurde seither benutzt. Nachrichten, die inzwischen ankamen, fehlen hier.
-    .action = Wird eine andere Kopie dieses Profils noch benutzt, beende eine von beiden. Lass fehlende Nachrichten noch einmal senden.
+issue-store-restored = Die Daten dieser Gruppe wurden wiederhergestellt, es können Nachrichten fehlen
+    .why = Sie stammen aus einer Sicherung oder Kopie. Die Nachrichten seither fehlen.
+    .action = Nach einer Kopie bieten die anderen Geräte an, ihre Nachrichten noch einmal zu senden. Bitte nach einer Sicherung beim erneuten Beitritt um den Verlauf. Beende jede andere Kopie dieses Profils.
 issue-store-repaired = Die Daten dieser Gruppe waren beschädigt und sind repariert
     .why = Ein Teil ihrer Datei war nicht lesbar, vielleicht weil die Platte versagt. Was lesbar war, wurde übernommen; die alte Datei wurde behalten.
     .action = Prüfe die Platte. Nachrichten, die jetzt fehlen, können andere noch einmal senden.
@@ -2906,6 +2911,20 @@ issues-member-held = Nachrichten für { $name } werden zurückgehalten
 issues-member-outdated = { $name } braucht ein Update
     .why = Dort läuft eine ältere Version von Sealpost, oder das Gerät hat seine Version seit 30 Tagen nicht gemeldet. Nachrichten dorthin warten hier bis zu 30 Tage.
     .action = Aktualisiere Sealpost auf { $name } und öffne es. Wenn es das Gerät nicht mehr gibt, entferne es aus der Gruppe.
+issues-member-restored = { $messages ->
+    [one] { $name } hat eine Nachricht von diesem Gerät verloren
+   *[other] { $name } hat { $messages } Nachrichten von diesem Gerät verloren
+}
+    .why = Das Gerät wurde aus einer älteren Kopie seiner Daten wiederhergestellt. Wer eine solche Kopie gestohlen hat, sähe genauso aus.
+    .action = Wenn du von der Wiederherstellung weißt, sende, was fehlt. Wenn nicht, entferne das Gerät aus der Gruppe.
+issues-member-joined = { $messages ->
+    [one] Eine Nachricht ist vielleicht auch für { $name }
+   *[other] { $messages } Nachrichten sind vielleicht auch für { $name }
+}
+    .why = Dieses Gerät kannte es noch nicht und weiß nicht, ob es schon beigetreten war. Das klärt sich meist, sobald die anderen Geräte online sind.
+    .action = Warte ab oder sende jetzt. Wenn du das hier abhakst, bekommt { $name } keine davon.
+issues-send = Senden
+issues-send-to = An { $name } senden
 issues-member-missed = { $name } hat Nachrichten verpasst
     .why = Das Relay konnte sie für das Gerät nicht rechtzeitig annehmen. Sie sind in der Unterhaltung markiert.
     .action = Sende noch einmal, was noch wichtig ist.

@@ -564,6 +564,8 @@ delivery-malformed = the relay couldn’t read it
     .action = Update Sealpost on this device, then send it again.
 delivery-expired = not accepted within 30 days
     .action = The relay was unreachable for 30 days. Check it, then send the message again.
+delivery-lost = lost when the other device was restored
+    .action = That device was put back to an earlier state. If you know why, send the message again.
 undelivered = not delivered in time
     .action = The relay or the other device was unreachable for 30 days, or a clock is wrong. Check them. If the message doesn’t go out then, send it again.
 rejection-inbox-full = { $whom ->
@@ -2859,15 +2861,18 @@ issue-send-failed-malformed = A message was not delivered: the relay can’t rea
 issue-send-failed-expired = A message was not delivered: it expired after 30 days
     .why = This device couldn’t reach the relay in that time.
     .action = Check the connection to the relay, then send the message again.
+issue-send-failed-lost = Another device has lost messages from this one
+    .why = It was restored from an older copy of its data.
+    .action = Open the delivery issues to send them again.
 issue-id-reused = Two different messages have the same ID
     .why = There are two copies of the sender’s device, or its program has a bug. Only the first message was shown.
     .action = Ask the sender to send the second one again, and to use one device only.
 issue-device-copied = Two copies of this device are running
     .why = Another program is using the keys of this device: its profile was copied. The relay hands each message to one or the other, so both may miss some.
     .action = Stop one of the two and delete its profile. To use both computers, pair the second as a device of its own.
-issue-store-restored = This group’s data is older than its keys
-    .why = It was restored from a backup, or is a copy, and another copy has been used since. Messages received in that time are missing here.
-    .action = If another copy of this profile is still in use, stop one of them. Ask for any missing messages.
+issue-store-restored = This group’s data was restored, so messages may be missing
+    .why = It comes from a backup or a copy, and lacks the messages since that was made.
+    .action = After a copy was put back, the other devices offer to send their messages again. After a backup, ask for the history when you join again. Stop any other copy of this profile.
 issue-store-repaired = This group’s data was damaged and has been repaired
     .why = Part of its file could not be read, perhaps because the disk is failing. What could be read was recovered; the old file was kept.
     .action = Check the disk. Others can send missing messages again.
@@ -2898,6 +2903,20 @@ issues-member-held = Messages for { $name } are on hold
 issues-member-outdated = { $name } needs an update
     .why = It runs an older version of Sealpost, or hasn’t reported its version for 30 days. Messages for it wait here for up to 30 days.
     .action = Update Sealpost on { $name } and open it. If that device is gone, remove it from the group.
+issues-member-restored = { $messages ->
+    [one] { $name } has lost 1 message from this device
+   *[other] { $name } has lost { $messages } messages from this device
+}
+    .why = It was restored from an older copy of its data. Somebody who has stolen such a copy would look the same.
+    .action = If you know of the restore, send what it lacks. If not, remove that device from the group.
+issues-member-joined = { $messages ->
+    [one] 1 message may be meant for { $name } too
+   *[other] { $messages } messages may be meant for { $name } too
+}
+    .why = This device hadn’t heard of it yet, and can’t tell whether it had already joined. That is usually settled once the other devices are online.
+    .action = Wait, or send now. If you dismiss this, { $name } gets none of them.
+issues-send = Send
+issues-send-to = Send to { $name }
 issues-member-missed = { $name } has missed messages
     .why = The relay couldn’t take them for that device in time. They are marked in the conversation.
     .action = Send again what still matters.

@@ -517,6 +517,11 @@ pub(crate) struct Issues {
 // What else to do about delivery issues.
 #[derive(Debug, Subcommand)]
 pub(crate) enum IssuesCommand {
+    /// Send a device the messages that it lacks, as its issue asks.
+    Retry {
+        /// The issue's number in `issues`.
+        id: u64,
+    },
     /// Take an issue off the list, or all of them.
     Dismiss {
         /// Its number in `issues`.

@@ -477,6 +477,8 @@ api! {
         retire_damaged_groups() -> () = this.client.groups.retire_damaged().await;
         /// Resends the message with the Message ID `id` to the recipients for whom it failed.
         [wait_for_inbox] retry_message(args: RetryMessage) -> () = this.client.groups.get(&args.group)?.conversation.retry(args).await;
+        /// Sends a member the messages that its issue is about. Returns `false` for any other issue.
+        [wait_for_inbox] retry_issue(args: IssueIn) -> bool = this.client.groups.retry_issue(&args.group, args.issue).await;
         /// Dismisses a delivery issue, and returns whether it existed.
         dismiss_issue(args: IssueIn) -> bool = this.client.groups.dismiss_issues(&args.group, Some(args.issue)).await;
 

@@ -797,6 +797,8 @@ report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $issue ->
         } this one.{ member-missed } Check the date on both, and correct the wrong one.
         [memberOutdated] { $name } needs an update, so messages for it wait for up to 30 days.{ member-missed } Update Sealpost there and start it, or remove that device.
         [memberHeld] { $reporter_name } says that { $name } was removed, so messages for { $name } wait.{ member-missed } Start Sealpost on { $reporter_name } to finish this. If that doesn't help, remove the one that doesn't belong in the group.
+        [memberRestored] { $name } was restored from an older copy, and lacks { member-lacks } from this device. A thief with such a copy would look the same. If you know of the restore, send what it lacks:{"\u000A    "}sealpost issues retry { $id }
+        [memberJoined] This device wrote { member-lacks } before it had heard of { $name }, and can't tell yet whether { $name } had joined by then. That is usually settled once the others are online. Dismiss this to send nothing, or send now:{"\u000A    "}sealpost issues retry { $id }
         [memberMissed] { $name } has missed messages.{ member-missed } Send again what still matters.
        *[other] { $explained }
     }{ $has_message_id ->
@@ -808,6 +810,10 @@ report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $issue ->
     }{ $has_from_at_ms ->
         [yes] {"\u000A    "}{ $from_at_ms } to { $until_at_ms }
        *[no] {""}
+    }
+member-lacks = { $messages ->
+        [one] 1 message
+       *[other] { $messages } messages
     }
 member-missed = { $count ->
         [0] {""}
@@ -1411,6 +1417,9 @@ error-not-leaving = This device is not leaving the group.
     .action = Leave first, with `sealpost leave`. { -unchanged }
 error-issue-unknown = There is no such delivery issue.
     .why = No issue of this group has this number; it may be dismissed already.
+    .action = `sealpost issues` shows the numbers.
+error-issue-without-retry = This issue has nothing to send.
+    .why = No issue with this number offers to send messages; it may be settled already.
     .action = `sealpost issues` shows the numbers.
 
 ## Sending

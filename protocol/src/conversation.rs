@@ -14,7 +14,7 @@ mod tests;
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-pub use self::action::{Action, is_emoji, with_text};
+pub use self::action::{Action, is_emoji, is_same_but_for_lifetime, with_lifetime, with_text};
 pub use self::file_notice::{FileAnswer, FileNotice, FileNoticeKind};
 pub use self::history_notice::HistoryNotice;
 pub use self::receipt::{CounterRange, Receipt, ReceiptMessage, ReceiptRequest};

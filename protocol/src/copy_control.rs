@@ -4,7 +4,7 @@
 
 use prost::Message as _;
 
-use crate::limit::QUERY_SEQUENCES_MAX;
+use crate::limit::{HOLDINGS_RANGES_MAX, QUERY_SEQUENCES_MAX};
 use crate::wrapper::{PrekeyStatus, WirePrekeyStatus};
 
 const KIND_QUERY: u32 = 1;
@@ -89,6 +89,45 @@ struct WireHighest {
     sequence: u64,
 }
 
+/// What the sender of a query or an answer has of its recipient's messages, so that both notice
+/// when one of them was restored. `docs/wire/gaps.md` has the rules.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Holdings {
+    /// The first and the last counter of each range of messages that the sender has stored.
+    #[prost(uint64, repeated, tag = "1")]
+    pub counters: Vec<u64>,
+    /// The last sequence number that the sender found in its store when it started.
+    #[prost(uint64, tag = "2")]
+    pub found_sequence: u64,
+    /// The first sequence number that the sender has used since.
+    #[prost(uint64, tag = "3")]
+    pub first_sequence: u64,
+    /// The number of the recipient's envelope that last showed it to be restored, or 0.
+    #[prost(uint64, tag = "4")]
+    pub restored_sequence: u64,
+}
+
+impl Holdings {
+    /// Appends the holdings to the body of a query or an answer.
+    pub fn add_to(self, body: &mut Vec<u8>) {
+        let holdings = Some(self);
+        body.extend(WireHoldings { holdings }.encode_to_vec());
+    }
+
+    /// Reads what [`Self::add_to`] has added, unless it has too many ranges.
+    #[must_use]
+    pub fn of_body(body: &[u8]) -> Option<Self> {
+        let holdings = WireHoldings::decode(body).ok()?.holdings;
+        holdings.filter(|holdings| holdings.counters.len() / 2 <= HOLDINGS_RANGES_MAX)
+    }
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireHoldings {
+    #[prost(message, optional, tag = "33")]
+    holdings: Option<Holdings>,
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -133,6 +172,26 @@ mod tests {
             };
             assert_eq!(wire.decoded().is_some(), is_valid);
         }
+    }
+
+    #[test]
+    fn holdings_have_the_documented_bytes_and_a_limit() {
+        let message = ControlMessage::Copies(CopyControl::Query(Vec::new(), None));
+        let mut body = message.encode_with_id([0xab; 16]);
+        assert_eq!(Holdings::of_body(&body), None);
+        let mut holdings = Holdings {
+            counters: vec![1, 5, 9, 9],
+            found_sequence: 7,
+            first_sequence: 20,
+            restored_sequence: 0,
+        };
+        holdings.clone().add_to(&mut body);
+        assert!(body.ends_with(b"\x8a\x02\x0a\x0a\x04\x01\x05\x09\x09\x10\x07\x18\x14"));
+        assert_eq!(Holdings::of_body(&body), Some(holdings.clone()));
+        assert_eq!(ControlMessage::decode(&body), Some(message));
+        holdings.counters = vec![1; 2 * HOLDINGS_RANGES_MAX];
+        holdings.add_to(&mut body);
+        assert_eq!(Holdings::of_body(&body), None);
     }
 
     #[test]

@@ -155,6 +155,9 @@ pub const LIFETIME_S_MAX: u32 = 365 * 24 * 60 * 60;
 /// The maximum number of message ranges that one receipt acknowledges.
 pub const RECEIPT_RANGES_MAX: usize = 128;
 
+/// The most ranges of counters in the holdings beside a query or an answer.
+pub const HOLDINGS_RANGES_MAX: usize = 32;
+
 /// The maximum number of sequence numbers in a query or an answer.
 pub const QUERY_SEQUENCES_MAX: usize = 256;
 

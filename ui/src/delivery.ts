@@ -25,6 +25,7 @@ const stateKeys: Record<Stage, string> = {
 
 const reasonKeys: Record<FailureReason, string> = {
   expired: "undelivered",
+  lost: "delivery-lost",
   malformed: "delivery-malformed",
   tooLarge: "delivery-too-large",
   upload: "delivery-upload",

@@ -8,6 +8,8 @@ const memberKeys: Record<string, string> = {
   memberClock: "issues-member-clock",
   memberHeld: "issues-member-held",
   memberOutdated: "issues-member-outdated",
+  memberRestored: "issues-member-restored",
+  memberJoined: "issues-member-joined",
   memberMissed: "issues-member-missed",
 };
 

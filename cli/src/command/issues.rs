@@ -1,4 +1,4 @@
-//! `issues`: lists the delivery issues of a group, or dismisses them.
+//! `issues`: lists the delivery issues of a group, dismisses them, or sends what a member lacks.
 
 use sealpost_client::view;
 
@@ -28,6 +28,18 @@ pub(super) async fn run(cli: &Invocation, issues: &Issues) -> Result<(), Failure
                     .rev()
                     .map(|issue| Report::of_issue(issue, &members)),
             )
+        }
+        Some(IssuesCommand::Retry { id: issue }) => {
+            group.prepare_to_write().await?;
+            let args = view::IssueIn {
+                group: group.id.clone(),
+                issue,
+            };
+            if !group.api.retry_issue(args).await? {
+                return Err(Failure::new("issue-without-retry", Exit::Input));
+            }
+            group.flush().await;
+            Ok(())
         }
         Some(IssuesCommand::Dismiss {
             id: Some(issue), ..

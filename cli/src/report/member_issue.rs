@@ -18,6 +18,8 @@ pub(super) struct MemberIssueReport {
     direction: Option<ErrorArgument>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reporter_name: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    messages: Option<ErrorArgument>,
 }
 
 impl MemberIssueReport {
@@ -40,6 +42,7 @@ impl MemberIssueReport {
             days: argument("days"),
             direction: argument("direction"),
             reporter_name: id_and_name("reporter").map(|(_, name)| name),
+            messages: argument("messages"),
         })
     }
 }

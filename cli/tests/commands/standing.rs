@@ -5,7 +5,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::program::{Ended, paired, relay};
+use sealpost_testkit::template::copy_folder;
+use sealpost_testkit::wait::blocking_until_some;
+
+use crate::program::{Ended, Running, paired, relay, settle, succeed};
 
 fn host(folder: &Path, arguments: &[&str]) -> Ended {
     Ended::run(folder, "host", arguments)
@@ -122,4 +125,38 @@ fn an_issue_is_listed_with_its_code_until_it_is_dismissed() {
     assert_eq!(host(folder, &["issues", "dismiss", "--all"]).exit, 0);
     let none = host(folder, &["issues", "dismiss"]);
     assert_eq!((none.exit, none.only_code()), (2, "usage"));
+}
+
+#[test]
+fn texts_that_a_restored_device_lacks_are_sent_again_on_request() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let _relay = paired(folder);
+    let (profile, copy) = (folder.join("guest"), folder.join("copy"));
+    copy_folder(&profile, &copy).unwrap();
+    succeed(folder, "host", &["send", "lost"]);
+    let mut guest = Running::start(folder, "guest", &["tail"]);
+    guest.wait_for(|line| line["text"] == "lost");
+    settle(folder, &["guest"]);
+    guest.kill();
+    fs::remove_dir_all(&profile).unwrap();
+    fs::rename(copy, profile).unwrap();
+
+    succeed(folder, "host", &["send", "later"]);
+    let mut author = Running::start(folder, "host", &["tail"]);
+    let mut guest = Running::start(folder, "guest", &["tail"]);
+    guest.wait_for(|line| line["issue"] == "storeRestored");
+    author.wait_for(|line| line["issue"] == "sendFailed.lost");
+    let issue = blocking_until_some("the issue", || succeed(folder, "host", &["issues"]).pop());
+    assert_eq!(issue["issue"], "memberRestored");
+    assert_eq!(issue["messages"], 1);
+    let mark = &succeed(folder, "host", &["messages"])[0]["deliveries"][0];
+    assert_eq!([&mark["state"], &mark["reason"]], ["failed", "lost"]);
+
+    let id = issue["id"].to_string();
+    succeed(folder, "host", &["issues", "retry", &id]);
+    guest.wait_for(|line| line["text"] == "lost");
+    assert!(succeed(folder, "host", &["issues"]).is_empty());
+    let again = host(folder, &["issues", "retry", &id]);
+    assert_eq!((again.exit, again.only_code()), (3, "issue-without-retry"));
 }

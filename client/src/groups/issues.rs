@@ -145,6 +145,10 @@ impl Issues {
     async fn dismiss(&self, issue: Option<u64>) -> Result<bool, Error> {
         let engine = &self.scope.engine;
         let was_member_entry = dismiss_member_entries(engine, issue).await?;
+        // Each of a member's two questions hides its next issue.
+        for _ in (0..2).filter(|_| issue.is_none() && was_member_entry) {
+            dismiss_member_entries(engine, None).await?;
+        }
         let was_there = match issue {
             Some(_) if was_member_entry => true,
             Some(JUNK_ID) => engine.dismiss_junk().await?,
@@ -258,6 +262,23 @@ impl Groups {
         issue: Option<u64>,
     ) -> Result<bool, Error> {
         let was_there = self.get(group)?.issues.dismiss(issue).await?;
+        self.recount_issues().await;
+        Ok(was_there)
+    }
+
+    /// Sends a member the messages that its entry is about. Returns `false` for any other issue.
+    pub(crate) async fn retry_issue(&self, group: &str, issue: u64) -> Result<bool, Error> {
+        let engine = self.get(group)?.scope.engine.clone();
+        let mut members = engine.members().into_iter().map(|member| member.id);
+        let Some(member) = members.find(|id| members::entry_id(id) == issue) else {
+            return Ok(false);
+        };
+        let is_sent = engine.send_missing(member).await?;
+        self.recount_issues().await;
+        Ok(is_sent)
+    }
+
+    async fn recount_issues(&self) {
         let _counting = self.counting.lock().await;
         for group in self.all() {
             group.issues.recount().await;
@@ -266,7 +287,6 @@ impl Groups {
             self.context.publish(&Event::IssuesCleared);
         }
         self.context.changed();
-        Ok(was_there)
     }
 }
 
@@ -351,7 +371,7 @@ async fn issue_view(group: String, engine: &Engine, stored: &StoredIssue) -> Iss
 fn action(issue: &DeliveryIssue, has_text: bool) -> IssueAction {
     match issue {
         DeliveryIssue::SendFailed { failure, .. } if has_text => match failure {
-            SendFailure::Expired => IssueAction::Retry,
+            SendFailure::Expired | SendFailure::Lost => IssueAction::Retry,
             SendFailure::TooLarge | SendFailure::Malformed => IssueAction::CopyText,
         },
         DeliveryIssue::HeldForUpgrade { .. } => IssueAction::Update,

@@ -134,7 +134,7 @@ pub struct IssueView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub enum IssueAction {
-    /// Send the message again.
+    /// Send the message again or, in a member's entry, all that it lacks.
     Retry,
     /// Copy the text of the message, to send it in parts or by another way.
     CopyText,

@@ -150,6 +150,8 @@ pub enum FailureReason {
     Malformed,
     /// It waited for its whole life.
     Expired,
+    /// The recipient had it, but was restored from an older copy.
+    Lost,
     /// Its files weren't uploaded; the transfer's failure says why.
     Upload,
 }

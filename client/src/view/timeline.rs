@@ -328,6 +328,7 @@ impl From<SendFailure> for FailureReason {
             SendFailure::TooLarge => Self::TooLarge,
             SendFailure::Malformed => Self::Malformed,
             SendFailure::Expired => Self::Expired,
+            SendFailure::Lost => Self::Lost,
         }
     }
 }

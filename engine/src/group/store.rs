@@ -24,6 +24,7 @@ mod device_info;
 mod erasure;
 mod file_notices;
 pub(crate) mod file_requests;
+mod gaps;
 mod history;
 mod issues;
 mod marks;
@@ -67,7 +68,7 @@ pub(crate) use self::schema::FLOOR;
 pub(crate) use self::search::Query;
 pub(crate) use self::upgrade::OnUpgrade;
 use crate::core::error::StorageFault;
-use crate::core::group::conversation::Resendable;
+use crate::core::group::conversation::{Resendable, Written};
 use crate::core::group::message::AppMessageId;
 use crate::core::group::step::{Lookup, LookupError, StoredContent};
 #[cfg(test)]
@@ -301,6 +302,10 @@ impl Lookup for Store {
     ) -> Result<Option<Resendable>, LookupError> {
         self.without_receipt(counter, member, None)
             .map_err(|_| LookupError)
+    }
+
+    fn written(&self, counter: u64, member: &MemberId) -> Result<Option<Written>, LookupError> {
+        self.own_message(counter, member).map_err(|_| LookupError)
     }
 }
 

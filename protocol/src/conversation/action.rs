@@ -34,6 +34,11 @@ pub enum Action {
         /// The app message id of the message to delete.
         id: AppMessageId,
     },
+    /// Shortens the life of one of the sender's messages to the lifetime in the attributes.
+    Expire {
+        /// The app message id of the message.
+        id: AppMessageId,
+    },
     /// Sets the lifetime of the group's future messages.
     SetTimer {
         /// The lifetime in seconds, or `None` to turn disappearing messages off.
@@ -57,6 +62,7 @@ impl Action {
                 text,
             }),
             Self::Delete { id } => WireKind::Deletion(id.to_vec()),
+            Self::Expire { id } => WireKind::Expiry(id.to_vec()),
             Self::SetTimer { lifetime_s } => WireKind::Timer(lifetime_s.unwrap_or(0)),
         };
         hidden_body(id, &WireAction { kind: Some(kind) }.encode_to_vec())
@@ -87,6 +93,9 @@ impl Action {
             WireKind::Deletion(id) => Self::Delete {
                 id: id.try_into().ok()?,
             },
+            WireKind::Expiry(id) => Self::Expire {
+                id: id.try_into().ok()?,
+            },
             WireKind::Timer(seconds) => Self::SetTimer {
                 lifetime_s: lifetime(seconds),
             },
@@ -98,7 +107,7 @@ impl Action {
     pub const fn target(&self, sender: SigningPublic) -> Option<MessageRef> {
         match self {
             Self::React { target, .. } => Some(*target),
-            Self::Edit { id, .. } | Self::Delete { id } => Some(MessageRef {
+            Self::Edit { id, .. } | Self::Delete { id } | Self::Expire { id } => Some(MessageRef {
                 author: sender,
                 id: *id,
             }),
@@ -142,9 +151,33 @@ pub fn with_text(body: &[u8], text: &str, version: u64) -> Option<Vec<u8>> {
     Some(body.attributes.add_to(&edited)).filter(|edited| edited.len() <= BODY_BYTES_MAX)
 }
 
+/// Returns `body` with another lifetime, or `None` if that would exceed the size limit. The field
+/// is appended, because a reader takes the last one.
+#[must_use]
+pub fn with_lifetime(body: &[u8], lifetime_s: u32) -> Option<Vec<u8>> {
+    let seconds = vec![lifetime_s];
+    let timed = [body, &WireLifetimes { seconds }.encode_to_vec()].concat();
+    (timed.len() <= BODY_BYTES_MAX).then_some(timed)
+}
+
+/// Whether two bodies are equal, apart from what [`with_lifetime`] has added to one of them.
+#[must_use]
+pub fn is_same_but_for_lifetime(one: &[u8], other: &[u8]) -> bool {
+    let added = one.strip_prefix(other).or_else(|| other.strip_prefix(one));
+    added.is_some_and(|added| {
+        WireLifetimes::decode(added).is_ok_and(|wire| wire.encode_to_vec() == added)
+    })
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireLifetimes {
+    #[prost(uint32, repeated, packed = "false", tag = "15")]
+    seconds: Vec<u32>,
+}
+
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireAction {
-    #[prost(oneof = "WireKind", tags = "7, 17, 18, 19")]
+    #[prost(oneof = "WireKind", tags = "7, 17, 18, 19, 34")]
     kind: Option<WireKind>,
 }
 
@@ -158,6 +191,8 @@ enum WireKind {
     Deletion(Vec<u8>),
     #[prost(uint32, tag = "19")]
     Timer(u32),
+    #[prost(bytes = "vec", tag = "34")]
+    Expiry(Vec<u8>),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

@@ -3,4 +3,4 @@
 /**
  * Why a message was given up.
  */
-export type FailureReason = "tooLarge" | "malformed" | "expired" | "upload";
+export type FailureReason = "tooLarge" | "malformed" | "expired" | "lost" | "upload";

@@ -316,6 +316,8 @@ export interface Commands {
   retireDamagedGroups: () => Promise<void>;
   /** Resends the message with the Message ID `id` to the recipients for whom it failed. */
   retryMessage: Command<RetryMessage, void>;
+  /** Sends a member the messages that its issue is about. Returns `false` for any other issue. */
+  retryIssue: Command<IssueIn, boolean>;
   /** Dismisses a delivery issue, and returns whether it existed. */
   dismissIssue: Command<IssueIn, boolean>;
   /** Creates an access token for the embedded relay. Only this call returns it. */
@@ -591,6 +593,7 @@ export const makeCommands = (call: <Answer>(command: CommandName, args: object) 
   deleteGroupHistory: (args) => call("delete_group_history", args),
   retireDamagedGroups: () => call("retire_damaged_groups", {}),
   retryMessage: (args) => call("retry_message", args),
+  retryIssue: (args) => call("retry_issue", args),
   dismissIssue: (args) => call("dismiss_issue", args),
   allowGroup: (args) => call("allow_group", args),
   revokeGroup: (args) => call("revoke_group", args),

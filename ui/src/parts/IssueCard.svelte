@@ -58,6 +58,8 @@
 
   const dismiss = (): Promise<void> => run(() => desk.api.dismissIssue({ group: issue.group, issue: issue.id }), t("issues-dismissed"));
 
+  const sendMissing = (): Promise<void> => run(() => desk.api.retryIssue({ group: issue.group, issue: issue.id }), t("message-retried"));
+
   function retry(): Promise<void> {
     const { group: id, id: number, messageId } = issue;
     return run(async () => {
@@ -82,6 +84,10 @@
       {#if issue.action === "retry" && issue.messageId !== null}
         <button type="button" class="button small" disabled={busy} onclick={retry} data-testid="issue-retry" aria-label={t("message-retry-of", { text: excerpt })}>
           <Icon name="retry" />{t("message-retry")}
+        </button>
+      {:else if issue.action === "retry" && member !== undefined}
+        <button type="button" class="button small" disabled={busy} onclick={sendMissing} data-testid="issue-send" aria-label={t("issues-send-to", { name: cleanName(member.name) })}>
+          <Icon name="retry" />{t("issues-send")}
         </button>
       {:else if issue.code === "memberSilent" && member !== undefined}
         <button type="button" class="button small danger" onclick={() => askToRemove(member.id)} data-testid="issue-remove" aria-label="{t('member-remove')}: {cleanName(member.name)}">

@@ -14,6 +14,11 @@ import { keptHere, onRelay, pending } from "./messages";
 const ON_RELAY_AFTER_MS = 400;
 
 export function messageCommands(app: SampleState) {
+  const endIssue = ({ group: id, issue }: Args): void => {
+    app.issues = app.issues.filter((one) => one.group !== id || one.id !== issue);
+    app.view.issueCount = app.issues.length;
+    app.change(String(id), { issueCount: app.issues.length });
+  };
   return {
     send_message: (args: Args) => send(app, args),
     send_message_to: (args: Args) => send(app, args),
@@ -40,11 +45,8 @@ export function messageCommands(app: SampleState) {
       const { items, next } = pageOf(app.issues, before, limit);
       return { issues: items, next };
     },
-    dismiss_issue: ({ group: id, issue }: Args) => {
-      app.issues = app.issues.filter((one) => one.group !== id || one.id !== issue);
-      app.view.issueCount = app.issues.length;
-      app.change(String(id), { issueCount: app.issues.length });
-    },
+    dismiss_issue: endIssue,
+    retry_issue: endIssue,
     search: ({ text, before, limit }: Args): SearchPage => {
       const { items, next } = pageOf(sampleSearch(String(text), app.view.groups, app.messages), before, limit);
       return { hits: items, next };

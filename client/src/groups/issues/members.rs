@@ -1,5 +1,6 @@
 //! Builds the one entry that the list of delivery issues has for a member: its silence, its
-//! clock, its version or its reported removal, together with the messages that have expired for it.
+//! clock, its version, its reported removal or the messages that it lacks, together with those that
+//! have expired for it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -65,6 +66,14 @@ pub(super) fn views(
                 ("memberHeld", now_ms)
             }
             Some(MemberIssue::NeedsUpdate) => ("memberOutdated", now_ms),
+            Some(MemberIssue::Restored { messages }) => {
+                args.push(("messages", Number(*messages)));
+                ("memberRestored", now_ms)
+            }
+            Some(MemberIssue::JoinedUnnoticed { messages }) => {
+                args.push(("messages", Number(*messages)));
+                ("memberJoined", now_ms)
+            }
             _ => (
                 "memberMissed",
                 missed.map_or(now_ms, |missed| missed.newest.at_ms),
@@ -83,7 +92,12 @@ pub(super) fn views(
             message_id: None,
             position: None,
             text: None,
-            action: IssueAction::Dismiss,
+            action: match issues.get(member) {
+                Some(MemberIssue::Restored { .. } | MemberIssue::JoinedUnnoticed { .. }) => {
+                    IssueAction::Retry
+                }
+                _ => IssueAction::Dismiss,
+            },
         }
     };
     members(issues, summary).into_iter().map(view).collect()

@@ -32,6 +32,18 @@ pub enum MemberIssue {
     },
     /// The member needs an update. Its messages wait for that, so this issue can't be dismissed.
     NeedsUpdate,
+    /// The member was restored from an older copy, and lacks messages or their edits. The user
+    /// decides whether they are sent again.
+    Restored {
+        /// How many messages that concerns.
+        messages: u64,
+    },
+    /// This device wrote messages before it had heard of the member, and can't tell yet whether the
+    /// member had joined by then. They wait until it can, or until the user decides.
+    JoinedUnnoticed {
+        /// How many messages wait.
+        messages: u64,
+    },
 }
 
 /// The stored record of when one member was heard. Its times are coarse, so that it rarely changes.

@@ -128,6 +128,33 @@ pub(crate) struct Resendable {
 
 redacted_debug!(Resendable(..));
 
+/// One of this device's messages or actions, as it concerns one member.
+pub(crate) struct Written {
+    pub message: Resendable,
+    /// The Message ID of a message in the history.
+    pub id: Option<MessageId>,
+    /// When it was written, by this device's clock.
+    pub at_ms: u64,
+    /// Whether the member is a recipient of the message, or has it from a passed-on history.
+    pub is_in_audience: bool,
+    /// Whether the message waits in the outbox, and no relay has taken it for any recipient.
+    pub is_unsent: bool,
+}
+
+impl Written {
+    /// An action's version is its sequence number, which follows the clock.
+    pub(crate) fn action(body: Vec<u8>) -> Self {
+        let (at_ms, position) = (Body::decode(&body).attributes.version, None);
+        Self {
+            message: Resendable { position, body },
+            id: None,
+            at_ms,
+            is_in_audience: false,
+            is_unsent: false,
+        }
+    }
+}
+
 /// The id and edit version of each message that is passed on to a new member, by author.
 #[derive(Default)]
 pub(crate) struct PassedMessages(pub(super) BTreeMap<SigningPublic, Vec<(AppMessageId, u64)>>);
@@ -170,7 +197,7 @@ pub enum ConversationEvent {
     Edited(u64),
     /// The reactions to the message at this position changed.
     Reacted(u64),
-    /// A delivery, read or download receipt arrived for the sent message at this position.
+    /// The receipts or the recipients of the sent message at this position changed.
     Confirmed(u64),
     /// Passed-on messages were added from this position on, or the author's original replaced one.
     PassedOn(u64),

@@ -50,6 +50,7 @@ mod confirming;
 mod conversation;
 mod draining;
 mod ending;
+mod gaps;
 mod member_issues;
 mod members;
 mod offers;

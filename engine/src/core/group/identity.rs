@@ -16,6 +16,8 @@ pub(in crate::core) struct Identity {
     keys: DeviceKeys,
     name: DeviceName,
     last_sequence: u64,
+    /// The last number in the store when this machine was built, and the first one used since.
+    skipped: (u64, Option<u64>),
 }
 
 impl Identity {
@@ -25,6 +27,7 @@ impl Identity {
             secrets,
             name,
             last_sequence,
+            skipped: (last_sequence, None),
         }
     }
 
@@ -48,6 +51,7 @@ impl Identity {
             "a sequence number is used once"
         );
         self.last_sequence = sequence;
+        self.skipped.1.get_or_insert(sequence);
         step.changes.push(Change::SequenceSaved(sequence));
     }
 
@@ -66,6 +70,12 @@ impl Identity {
             *to = *from;
         }
         Ok(short)
+    }
+
+    /// Returns two numbers between which this store has used none. If a member has seen one in
+    /// between, another copy of the store has.
+    pub(crate) fn skipped(&self) -> (u64, u64) {
+        (self.skipped.0, self.skipped.1.unwrap_or(u64::MAX))
     }
 
     pub(crate) fn message_id(&self, sequence: u64) -> MessageId {

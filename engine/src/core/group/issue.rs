@@ -68,7 +68,7 @@ pub enum DeliveryIssue {
 
 impl DeliveryIssue {
     /// The stable names of all issues, in the order in which they are explained.
-    pub const CODES: [&str; 18] = [
+    pub const CODES: [&str; 19] = [
         "unreadable.malformed",
         "unreadable.senderOutdated",
         "unreadable.expired",
@@ -79,6 +79,7 @@ impl DeliveryIssue {
         "sendFailed.tooLarge",
         "sendFailed.malformed",
         "sendFailed.expired",
+        "sendFailed.lost",
         "idReused",
         "deviceCopied",
         "storeRestored",
@@ -104,6 +105,7 @@ impl DeliveryIssue {
                 SendFailure::TooLarge => "sendFailed.tooLarge",
                 SendFailure::Malformed => "sendFailed.malformed",
                 SendFailure::Expired => "sendFailed.expired",
+                SendFailure::Lost => "sendFailed.lost",
             },
             Self::IdReused { .. } => "idReused",
             Self::DeviceCopied => "deviceCopied",
@@ -189,6 +191,7 @@ impl DeliveryIssue {
             "sendFailed.tooLarge" => failed(SendFailure::TooLarge),
             "sendFailed.malformed" => failed(SendFailure::Malformed),
             "sendFailed.expired" => failed(SendFailure::Expired),
+            "sendFailed.lost" => failed(SendFailure::Lost),
             "idReused" => message.map(|message| Self::IdReused { message }),
             "deviceCopied" => Some(Self::DeviceCopied),
             "storeRestored" => Some(Self::StoreRestored),
@@ -227,11 +230,14 @@ pub enum SendFailure {
     /// The message couldn't be pushed to the relay within 30 days. As a delivery state, it also
     /// means that the recipient didn't confirm it in that time, or refuses it as too old.
     Expired,
+    /// The recipient had the message, but was restored from an older copy. Whoever has stolen its
+    /// keys could claim the same, so only the user sends the message again.
+    Lost,
 }
 
 impl SendFailure {
     /// Every failure.
-    pub const ALL: [Self; 3] = [Self::TooLarge, Self::Malformed, Self::Expired];
+    pub const ALL: [Self; 4] = [Self::TooLarge, Self::Malformed, Self::Expired, Self::Lost];
 
     /// The stable name of the failure.
     #[must_use]
@@ -240,6 +246,7 @@ impl SendFailure {
             Self::TooLarge => "tooLarge",
             Self::Malformed => "malformed",
             Self::Expired => "expired",
+            Self::Lost => "lost",
         }
     }
 

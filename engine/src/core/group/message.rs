@@ -98,7 +98,7 @@ redacted_debug!(CopyOutcome { state });
 /// recipient's receipts are in [`super::history::Details`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum DeliveryState {
-    /// In the outbox.
+    /// In the outbox, or held back until it is known whether the recipient had joined.
     Waiting,
     /// Pushed, but not yet acknowledged. This isn't stored, so a restart reverts it to `Waiting`.
     Sending,

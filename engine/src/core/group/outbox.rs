@@ -50,7 +50,9 @@ pub(in crate::core) use self::undelivered::Unconfirmed;
 use super::inbox;
 use super::issue::{DeliveryIssue, SendFailure};
 use super::message::{CopyOutcome, DeliveryState};
-use super::step::{Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, Step};
+use super::step::{
+    Change, Lookup, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, Step,
+};
 use crate::core::timing;
 
 #[derive(Default)]
@@ -164,6 +166,28 @@ impl Outbox {
                 sequence,
                 recipient: *recipient,
             }));
+        }
+    }
+
+    /// Changes the body of a message, unless a relay is known to have a copy or may be getting one.
+    pub(super) fn rewrite_unsent(
+        &mut self,
+        id: MessageId,
+        rewrite: impl FnOnce(&[u8]) -> Option<Vec<u8>>,
+        lookup: &impl Lookup,
+        step: &mut Step,
+    ) {
+        let is_sent = |queue: &Queue, sequence| {
+            queue.copies.covers(queue.marked(), sequence) || queue.is_pushing(sequence)
+        };
+        if let Some(&sequence) = self.sequences.get(&id)
+            && self.copies_of(&[id], is_sent).is_empty()
+            && let Ok(Some(body)) = lookup.outbox_body(sequence)
+            && let Some(body) = rewrite(&body)
+        {
+            self.bodies.insert(sequence, body.clone());
+            step.changes
+                .push(Change::OutboxBodyReplaced(sequence, OutboxBody(body)));
         }
     }
 

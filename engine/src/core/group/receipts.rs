@@ -12,10 +12,13 @@ use std::ops::RangeInclusive;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::{Action, CounterRange, Receipt, ReceiptRequest, Serial};
 use sealpost_protocol::key::SigningPublic;
-use sealpost_protocol::limit::RECEIPT_RANGES_MAX;
+use sealpost_protocol::limit::{HOLDINGS_RANGES_MAX, RECEIPT_RANGES_MAX};
 
+use self::counters::Counters;
 use self::member_clock::MemberClock;
 pub(in crate::core) use self::peers::Peers;
+use self::peers::restores::Losses;
+use self::peers::unnoticed::{Admission, Agreement, LateTimer};
 use self::undelivered::Undelivered;
 use crate::core::group::conversation::addressed::may_reach;
 use crate::core::timing::{
@@ -24,9 +27,11 @@ use crate::core::timing::{
     RESEND_HISTORY_MAX, RESENDS_AT_ONCE_MAX, doubled_ms,
 };
 
+mod counters;
 pub(super) mod member_clock;
 mod peers;
 mod undelivered;
+mod witness;
 
 /// The state of receipts in both directions, and of the member's clock. It is stored as one
 /// protobuf value.
@@ -40,6 +45,14 @@ pub(crate) struct Peer {
     clock: MemberClock,
     #[prost(message, required, tag = "9")]
     undelivered: Undelivered,
+    #[prost(message, required, tag = "10")]
+    losses: Losses,
+    #[prost(message, optional, tag = "11")]
+    agreement: Option<Agreement>,
+    #[prost(message, optional, tag = "12")]
+    admission: Option<Admission>,
+    #[prost(message, optional, tag = "13")]
+    late_timer: Option<LateTimer>,
 }
 
 impl Peer {
@@ -73,9 +86,20 @@ struct Incoming {
     due_ms: Option<u64>,
     #[prost(uint64, tag = "6")]
     last_sent_ms: u64,
+    /// Every counter that was ever stored, and those in the oldest gaps between them.
+    #[prost(message, required, tag = "7")]
+    held: Counters,
 }
 
 impl Incoming {
+    /// Completes the state from an earlier release, which kept only the latest ranges.
+    fn upgrade(&mut self) {
+        if self.held.is_empty() {
+            let last = self.ranges.iter().map(|range| range.last).max();
+            self.held.insert(1..=last.unwrap_or(0));
+        }
+    }
+
     /// Adds a stored message to the next receipt. If `is_unread`, the read mark is kept below it.
     fn handle_message(&mut self, serial: Serial, checksum: u32, is_unread: bool, now_ms: u64) {
         let before = serial.counter.saturating_sub(1);
@@ -90,6 +114,8 @@ impl Incoming {
             checksum,
         });
         self.keep_ranges(RECEIPT_RANGES_MAX);
+        self.held.insert(serial.counter..=serial.counter);
+        self.held.fill_to(HOLDINGS_RANGES_MAX);
         if is_unread {
             self.read = self.read.min(before);
         }
@@ -188,7 +214,7 @@ struct Missing {
     /// The sequence number of the last attempt.
     #[prost(uint64, tag = "2")]
     sequence: u64,
-    /// Whether this edits or deletes a passed-on message, and so may predate the member's joining.
+    /// Whether this is for the member although it predates [`Outgoing::joined`].
     #[prost(bool, tag = "3")]
     is_for_history: bool,
 }
@@ -279,7 +305,7 @@ impl Outgoing {
         counter == self.history && counter > self.unreceipted && is_unconfirmed
     }
 
-    /// Tracks an edit or deletion queued for the member's passed-on history, to resend it if lost.
+    /// Tracks something that was queued for a new member afterwards, to resend it if lost.
     fn handle_missed(&mut self, counter: u64, sequence: u64) {
         if self.missing.len() < RESENDS_AT_ONCE_MAX || self.missing.contains_key(&counter) {
             let missing = Missing {
@@ -312,20 +338,28 @@ impl Outgoing {
     /// Returns whether the message with this counter and body may be resent to `member`. For a
     /// text, the store also checks that the member was among its recipients.
     fn is_entitled(&self, member: &SigningPublic, counter: u64, body: &[u8]) -> bool {
-        if !may_reach(body, member) {
+        if self.is_for_others(member, counter, body) {
             return false;
         }
         let body = Body::decode(body);
         match body.kind {
-            BodyKind::Action(Action::Delete { .. }) => true,
-            BodyKind::HistoryNotice(notice) => notice.author == *member,
+            BodyKind::Action(Action::Delete { .. } | Action::Expire { .. })
+            | BodyKind::HistoryNotice(_) => true,
             _ if counter <= self.unreceipted => false,
-            _ if body.attributes.history_messages.is_some() => counter == self.history,
+            _ if body.attributes.history_messages.is_some() => true,
             _ => {
                 let missing = self.missing.get(&counter);
                 self.was_member_at(counter) || missing.is_some_and(|missing| missing.is_for_history)
             }
         }
+    }
+
+    /// Whether the message with this counter and body is only for members other than `member`.
+    fn is_for_others(&self, member: &SigningPublic, counter: u64, body: &[u8]) -> bool {
+        let decoded = Body::decode(body);
+        !may_reach(body, member)
+            || matches!(decoded.kind, BodyKind::HistoryNotice(notice) if notice.author != *member)
+            || (decoded.attributes.history_messages.is_some() && counter != self.history)
     }
 
     /// Records that a lost message was requeued under `sequence`, or stops tracking it if `None`.

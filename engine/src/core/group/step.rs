@@ -14,10 +14,11 @@
 //! - A change that refers to a row that no longer exists does nothing.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::control_message::{DeviceInfo, RefusalReason};
-use sealpost_protocol::conversation::HistoryNotice;
+use sealpost_protocol::conversation::{HistoryNotice, MessageRef};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::{self, SignedManifest};
 use sealpost_protocol::message_id::MessageId;
@@ -25,9 +26,9 @@ use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::token::PairingSecret;
 
 use super::conversation::{
-    Confirmation, Conversation, HiddenMessage, Options, Resendable, StoredFileNotice,
+    Confirmation, Conversation, HiddenMessage, Options, Resendable, StoredFileNotice, Written,
 };
-use super::event::{Event, JoinRequestId};
+use super::event::{Event, JoinRequestId, Member};
 use super::group_name::GroupName;
 use super::issue::{DeliveryIssue, SendFailure};
 use super::members::roster::{MemberChange, Pin};
@@ -113,6 +114,12 @@ impl Step {
         })
     }
 
+    /// Whether the step writes or may delete a text, so that [`Lookup::written`] is out of date.
+    pub(super) fn changes_own_messages(&self) -> bool {
+        let is_own = |change: &Change| matches!(change, Change::MessageStored(row) if row.own);
+        self.may_delete() || self.changes.iter().any(is_own)
+    }
+
     /// Returns the body of the last history offer for `member`, which a [`Lookup`] can't see yet.
     pub(super) fn history_offer_for(&self, member: &SigningPublic) -> Option<Vec<u8>> {
         self.changes.iter().rev().find_map(|change| match change {
@@ -163,6 +170,8 @@ pub(crate) enum Change {
     OutboxMessageAdded(OutboxMessage, OutboxBody),
     /// Queues a copy of an outbox message for one recipient.
     OutboxEntryAdded(OutboxEntry),
+    /// Replaces the body of the outbox message with this sequence number.
+    OutboxBodyReplaced(u64, OutboxBody),
     /// Removes a copy from the outbox because it is done, has failed or was withdrawn.
     OutboxEntryRemoved {
         /// The message's sequence number.
@@ -202,8 +211,9 @@ pub(crate) enum Change {
         /// The message's position in the history.
         position: u64,
     },
-    /// Records that a sent message is queued again under a new Message ID. Its failed deliveries to
-    /// `members` return to `Waiting`, and delivery changes for the new id apply to the same row.
+    /// Records that a sent message is queued again under a new Message ID. Its failed and
+    /// undecided deliveries to `members` become `Waiting`, and delivery changes for the new id apply
+    /// to the same row.
     MessageResent {
         /// The message's position in the history.
         position: u64,
@@ -222,6 +232,14 @@ pub(crate) enum Change {
         /// The new state; never [`DeliveryState::Sending`].
         state: DeliveryState,
     },
+    /// Records that a member no longer has the messages with these counters. Their deliveries that
+    /// are `OnRelay` lose their receipts, and fail as [`SendFailure::Lost`].
+    DeliveriesLost(MemberId, RangeInclusive<u64>),
+    /// Adds a member to the recipients of the message at this position, as *undecided*. Such a
+    /// delivery reads as `Waiting`, but the member gets no edits until the message is resent to it.
+    RecipientProposed(u64, Member),
+    /// Deletes the undecided delivery of the message at this position to a member.
+    RecipientDropped(u64, MemberId),
     /// Saves the group's new name.
     GroupNamed {
         /// The name.
@@ -278,7 +296,7 @@ pub(crate) enum Change {
     /// Records that a member has received or read some of this device's messages. Those that had
     /// failed return to `OnRelay`.
     Confirmed(Confirmation),
-    /// Saves the receipt state for a member, or deletes it if `None`.
+    /// Saves the receipt state for a member, or deletes it and its undecided deliveries if `None`.
     PeerSaved(SigningPublic, Option<Box<Peer>>),
     /// Records that a member, possibly this device, passed this device's messages on to a newcomer.
     HistoryNoticeStored(SigningPublic, Box<HistoryNotice>),
@@ -288,6 +306,8 @@ pub(crate) enum Change {
     MissedActionQueued(SigningPublic, u64),
     /// Delays the expiry timer of a newly stored disappearing message until it is first listed.
     TimerDeferred(MessageId),
+    /// Like [`Self::TimerDeferred`], for the timer that an action has started at this time.
+    LateTimerDeferred(MessageRef, u64),
     /// Records a notice about offered files that this device has sent.
     FileNoticeSent(Box<StoredFileNotice>),
     /// Records a member's notice about offered files.
@@ -312,7 +332,8 @@ redacted_debug!(
     BufferedManifestsRemoved, OutboxMessageAdded, OutboxEntryAdded, OutboxEntryRemoved,
     OutboxMessageRemoved, OutboxFailureReported, MessageHandled, HandledPurged, MessageStored,
     MessageDeleted, MessageResent, DeliveryChanged, GroupNamed, LeaveWanted, SeenSaved, IssueAdded,
-    ExpiryAttributed,
+    ExpiryAttributed, OutboxBodyReplaced, DeliveriesLost, RecipientProposed, RecipientDropped,
+    LateTimerDeferred,
     HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced,
     PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved, ConversationSaved, ActionStored,
     HistoryOffered, Confirmed, PeerSaved, HistoryNoticeStored, HistoryNoticeSent,
@@ -669,6 +690,14 @@ pub(crate) trait Lookup {
     ) -> Result<Option<Resendable>, LookupError> {
         self.resendable(counter, member)
     }
+
+    /// Returns this device's message or action with this receipt counter, whoever it was for,
+    /// unless it was deleted or has expired.
+    ///
+    /// # Errors
+    ///
+    /// If the store can't be read.
+    fn written(&self, counter: u64, member: &MemberId) -> Result<Option<Written>, LookupError>;
 }
 
 /// The parts of a stored message that are compared to distinguish a duplicate from a reused id.

@@ -96,12 +96,53 @@ impl Engine {
     ///
     /// # Errors
     ///
-    /// [`EngineError::Closed`].
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn member_issues(&self) -> Result<BTreeMap<MemberId, MemberIssue>, EngineError> {
+        self.actor.query(member_issues).await
+    }
+
+    /// Sends a member the messages that its issue [`MemberIssue::Restored`] or
+    /// [`MemberIssue::JoinedUnnoticed`] is about. Returns `false` if it has neither.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn send_missing(&self, member: MemberId) -> Result<bool, EngineError> {
+        self.decide_gap(member, true).await
+    }
+
+    async fn decide_gap(&self, member: MemberId, sends: bool) -> Result<bool, EngineError> {
+        let Some(issue) = self.member_issues().await?.remove(&member) else {
+            return Ok(false);
+        };
         self.actor
-            .query(|_, device| Ok(device.member_issues()))
+            .call(move |device, _, _| Ok(device.handle_gap_decided(&member, issue, sends)))
             .await
     }
+}
+
+/// A question to the user goes before a member's other issues, unless those hold its messages.
+fn member_issues(
+    store: &Store,
+    device: &Device,
+) -> Result<BTreeMap<MemberId, MemberIssue>, StorageFault> {
+    let mut issues = device.member_issues();
+    for member in device.members() {
+        if let Some(MemberIssue::ReportedRemoved { .. } | MemberIssue::NeedsUpdate) =
+            issues.get(&member.id)
+        {
+            continue;
+        }
+        let gaps = device.gaps(&member.keys.signing);
+        let lost = store.count_lacking(&member.id, &gaps.lost)?;
+        let issue = match (lost, store.count_lacking(&member.id, &gaps.undecided)?) {
+            (0, 0) => continue,
+            (0, messages) => MemberIssue::JoinedUnnoticed { messages },
+            (messages, _) => MemberIssue::Restored { messages },
+        };
+        issues.insert(member.id, issue);
+    }
+    Ok(issues)
 }
 
 fn announced_version(device: &Device) -> u32 {
@@ -136,12 +177,15 @@ impl Engine {
     }
 
     /// Hides a member's issue until it has ended, and dismisses the delivery issues that are
-    /// attributed to that member.
+    /// attributed to that member. If the issue asks whether to send messages, they aren't sent.
     ///
     /// # Errors
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn dismiss_member_issue(&self, member: MemberId) -> Result<(), EngineError> {
+        if self.decide_gap(member.clone(), false).await? {
+            return Ok(());
+        }
         let id = member.clone();
         self.actor
             .change(move |device, _, _| device.handle_dismiss_member_issue(&id))

@@ -12,7 +12,7 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::apply::Applied;
 use super::history::member;
-use super::{erasure, receipts, search};
+use super::{erasure, receipts, search, timers};
 use crate::core::error::StorageFault;
 use crate::core::group::conversation::edit;
 use crate::core::group::conversation::{ConversationEvent, HiddenMessage};
@@ -36,6 +36,8 @@ struct Target {
     position: u64,
     id: MessageId,
     body: Vec<u8>,
+    /// Since when this device has had both the message and the action.
+    since_ms: u64,
 }
 
 pub(super) fn store(
@@ -60,7 +62,8 @@ pub(super) fn store(
         receipts::count_action(connection, &message.body, edited.map(|row| row.position))?;
     }
     match (target, named) {
-        (Some(target), _) => {
+        (Some(mut target), _) => {
+            target.since_ms = message.stored_at_ms;
             let (id, name) = (&from.id, from.name.as_str());
             apply(connection, Sender { id, name }, body, &target, applied)
         }
@@ -132,11 +135,17 @@ fn find(
     author: &MemberId,
     app_id: &AppMessageId,
 ) -> Result<Option<Target>, StorageFault> {
-    let sql = "SELECT position, id, body FROM message WHERE author = ?1 AND app_id = ?2";
+    let sql =
+        "SELECT position, id, body, stored_at_ms FROM message WHERE author = ?1 AND app_id = ?2";
     let key = params![author.as_str(), app_id];
-    let mut found = connection.rows(sql, key, |(position, id, body)| {
+    let mut found = connection.rows(sql, key, |(position, id, body, since_ms)| {
         let id = MessageId::from_bytes(id);
-        Ok(Target { position, id, body })
+        Ok(Target {
+            position,
+            id,
+            body,
+            since_ms,
+        })
     })?;
     Ok(found.pop())
 }
@@ -160,6 +169,20 @@ fn apply(
         }
         BodyKind::Action(Action::Delete { .. }) => {
             return erasure::delete(connection, position, None, applied);
+        }
+        BodyKind::Action(Action::Expire { .. }) => {
+            if let Some(seconds) = body.attributes.lifetime_s
+                && timers::shorten_life(
+                    connection,
+                    position,
+                    &target.body,
+                    seconds,
+                    target.since_ms,
+                )?
+            {
+                applied.changed.push(target.id);
+            }
+            None
         }
         _ => None,
     };
@@ -193,7 +216,9 @@ fn keep_early(
     app_id: &AppMessageId,
 ) -> Result<(), StorageFault> {
     let sender = message.member.id.as_str();
-    let lifetime_s = body.attributes.lifetime_s;
+    // An edit's text must not outlive its message's timer.
+    let is_edit = matches!(body.kind, BodyKind::Action(Action::Edit { .. }));
+    let lifetime_s = body.attributes.lifetime_s.filter(|_| is_edit);
     let kept_ms = lifetime_s
         .map_or(u64::MAX, |seconds| u64::from(seconds) * 1_000)
         .min(2 * OUTBOX_LIFE_MS);

@@ -8,7 +8,7 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::timers::kept_seconds;
 use super::{
-    Store, actions, audience, erasure, file_notices, issues, membership, passed_on, receipts,
+    Store, actions, audience, erasure, file_notices, gaps, issues, membership, passed_on, receipts,
     roster, search, wipe,
 };
 use crate::core::error::StorageFault;
@@ -132,6 +132,10 @@ fn write(
                 entry.recipient.signing.as_bytes(),
             ],
         ),
+        Change::OutboxBodyReplaced(sequence, body) => run(
+            "UPDATE outbox_message SET body = ?2 WHERE sequence = ?1",
+            &[&integer(*sequence), &body.0],
+        ),
         Change::OutboxEntryRemoved {
             sequence,
             recipient,
@@ -163,6 +167,9 @@ fn write(
         }
         Change::MessageStored(message) => store_message(transaction, message, applied),
         Change::TimerDeferred(id) => super::timers::defer_timer(transaction, id),
+        Change::LateTimerDeferred(message, at_ms) => {
+            super::timers::defer_late_timer(transaction, message, *at_ms)
+        }
         Change::MessageDeleted { position } => {
             erasure::delete(transaction, *position, Some(now_ms), applied)
         }
@@ -176,6 +183,15 @@ fn write(
             member,
             state,
         } => change_delivery(transaction, message, member.as_str(), *state),
+        Change::DeliveriesLost(member, counters) => {
+            gaps::note_lost(transaction, member, counters, applied)
+        }
+        Change::RecipientProposed(position, member) => {
+            gaps::propose(transaction, *position, member, applied)
+        }
+        Change::RecipientDropped(position, member) => {
+            gaps::drop_undecided(transaction, *position..=*position, member, applied)
+        }
         Change::GroupNamed { name, is_mine } => run(
             "UPDATE device SET label = ?1, label_version = ?2, label_is_mine = ?3",
             &[&name.text, &integer(name.version), is_mine],
@@ -207,6 +223,9 @@ fn write(
         Change::HistoryOffered(offer) => passed_on::store_offer(transaction, offer, applied),
         Change::Confirmed(confirmation) => receipts::confirm(transaction, confirmation, applied),
         Change::PeerSaved(member, peer) => {
+            if peer.is_none() {
+                gaps::drop_undecided(transaction, 0..=u64::MAX, &member.member_id(), applied)?;
+            }
             receipts::save_peer(transaction, member, peer.as_deref())
         }
         Change::HistoryNoticeStored(from, notice) => {
@@ -390,7 +409,7 @@ fn resend_message(
         params![id.as_bytes(), position],
     )?;
     let sql = "UPDATE delivery SET state = ?3, failure = NULL, at_ms = NULL
-         WHERE position = ?1 AND member = ?2 AND state = 'failed'";
+         WHERE position = ?1 AND member = ?2 AND failure IS NOT NULL";
     for member in members {
         let waiting = DeliveryState::Waiting.code();
         transaction.run(sql, params![position, member.as_str(), waiting])?;

@@ -126,7 +126,7 @@ fn audience(
             Ok(SigningPublic::from_bytes(key))
         })
     };
-    let sql = "SELECT member FROM delivery WHERE position = ?1";
+    let sql = "SELECT member FROM delivery WHERE position = ?1 AND failure IS NOT 'undecided'";
     let recipients = connection.rows(sql, [position], |(id,)| member(id))?;
     let (mut found, mut next) = (BTreeSet::new(), vouched_by(&[])?);
     next.extend(recipients.iter().filter_map(MemberId::signing_key));

@@ -19,7 +19,7 @@ use crate::core::backup_record::{
 use crate::core::error::StorageFault;
 use crate::core::group::group_name::GroupName;
 use crate::core::group::history::{Delivery, Receipt};
-use crate::core::group::issue::{DeliveryIssue, HandlerError};
+use crate::core::group::issue::{DeliveryIssue, HandlerError, SendFailure};
 use crate::core::group::message::DeliveryState;
 use crate::db::{OpenFault, Queries as _, fault, integer};
 use crate::keys::IdentityId;
@@ -209,7 +209,12 @@ fn read_message(row: &Row<'_>) -> rusqlite::Result<MessagePart> {
 
 fn delivery_part(delivery: &Delivery, receipts: &[Receipt]) -> DeliveryPart {
     let receipt = receipts.iter().find(|one| one.member == delivery.member);
-    let (failure, at_ms) = match delivery.state {
+    // Earlier releases read this format too, and don't know this failure.
+    let state = match delivery.state {
+        DeliveryState::Failed(SendFailure::Lost) => DeliveryState::Withdrawn,
+        state => state,
+    };
+    let (failure, at_ms) = match state {
         DeliveryState::Failed(failure) => (Some(failure.code().to_owned()), None),
         DeliveryState::OnRelay { at_ms } => (None, Some(at_ms)),
         DeliveryState::Waiting | DeliveryState::Sending | DeliveryState::Withdrawn => (None, None),
@@ -217,7 +222,7 @@ fn delivery_part(delivery: &Delivery, receipts: &[Receipt]) -> DeliveryPart {
     DeliveryPart {
         member: delivery.member.as_str().to_owned(),
         name: delivery.name.clone(),
-        state: delivery.state.code().to_owned(),
+        state: state.code().to_owned(),
         failure,
         at_ms,
         delivered_at_ms: receipt.map(|receipt| receipt.delivered_at_ms),

@@ -54,6 +54,7 @@ const UNREPORTED: &str =
 
 const COLUMNS: &str = "id, at_ms, code, message, version, detail";
 
+/// Adds an issue. Each member reveals a restore anew, but it is listed once.
 pub(super) fn add(
     transaction: &Transaction<'_>,
     at_ms: u64,
@@ -61,7 +62,8 @@ pub(super) fn add(
 ) -> Result<(), StorageFault> {
     transaction.run(
         "INSERT INTO delivery_issue (at_ms, code, message, version, detail)
-             VALUES (?1, ?2, ?3, ?4, ?5)",
+         SELECT ?1, ?2, ?3, ?4, ?5 WHERE ?2 <> 'storeRestored'
+             OR NOT EXISTS (SELECT 1 FROM delivery_issue WHERE code = ?2)",
         params![
             integer(at_ms),
             issue.code(),

@@ -69,7 +69,7 @@ pub(super) fn confirm(
         false => {
             "delivered_ms = ?4, failure = NULL, at_ms = iif(state = 'failed', ?4, at_ms),
                  state = iif(state = 'failed', 'onRelay', state)
-             WHERE delivered_ms IS NULL"
+             WHERE delivered_ms IS NULL AND failure IS NOT 'undecided'"
         }
         true => "read_ms = ?4 WHERE read_ms IS NULL AND delivered_ms IS NOT NULL",
     };

@@ -20,6 +20,7 @@
 
 use rusqlite::{Connection, params};
 use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::conversation::{MessageRef, with_lifetime};
 use sealpost_protocol::limit::FILE_TIMER_WAIT_MS_MAX;
 use sealpost_protocol::message_id::MessageId;
 
@@ -38,6 +39,69 @@ pub(super) fn defer_timer(connection: &Connection, id: &MessageId) -> Result<(),
          WHERE id = ?1 AND expires_at_ms IS NOT NULL AND unlisted_lifetime_ms IS NULL",
         params![id.as_bytes(), integer(UNLISTED_MS_MAX)],
     )
+}
+
+/// Defers the timer that an action has started at `at_ms`, unless the user has read the message.
+pub(super) fn defer_late_timer(
+    connection: &Connection,
+    message: &MessageRef,
+    at_ms: u64,
+) -> Result<(), StorageFault> {
+    let author = message.author.member_id();
+    connection.write(
+        "UPDATE message SET unlisted_lifetime_ms = expires_at_ms - ?3,
+             expires_at_ms = expires_at_ms + ?4
+         WHERE author = ?1 AND app_id = ?2 AND expires_at_ms > ?3 AND unlisted_lifetime_ms IS NULL
+             AND position > (SELECT read_position FROM device)",
+        params![
+            author.as_str(),
+            message.id,
+            integer(at_ms),
+            integer(UNLISTED_MS_MAX)
+        ],
+    )
+}
+
+/// Gives a stored message a lifetime from `now_ms` on, unless it has one that is no longer. Returns
+/// whether it did.
+pub(super) fn shorten_life(
+    connection: &Connection,
+    position: u64,
+    stored: &[u8],
+    lifetime_s: u32,
+    now_ms: u64,
+) -> Result<bool, StorageFault> {
+    let body = Body::decode(stored);
+    if body
+        .attributes
+        .lifetime_s
+        .is_some_and(|own_s| own_s <= lifetime_s)
+    {
+        return Ok(false);
+    }
+    let sql = "SELECT count(*) FROM transfer WHERE position = ?1 AND stage <> 'finished'";
+    let wait_ms = match body.kind {
+        BodyKind::Files(offer) if connection.value(sql, [integer(position)])? => offer
+            .expires_at_ms
+            .saturating_sub(now_ms)
+            .min(TRANSFER_LIFE_MS),
+        _ => 0,
+    };
+    connection.write(
+        "UPDATE message SET body = coalesce(?2, body),
+             expires_at_ms = iif(unlisted_lifetime_ms IS NULL,
+                 min(coalesce(expires_at_ms, ?3 + ?4), ?3 + ?4), expires_at_ms),
+             unlisted_lifetime_ms = min(unlisted_lifetime_ms, ?4)
+         WHERE position = ?1",
+        params![
+            integer(position),
+            with_lifetime(stored, lifetime_s),
+            integer(now_ms),
+            integer(u64::from(lifetime_s) * 1_000 + wait_ms),
+        ],
+    )?;
+    super::search::reindex(connection, position)?;
+    Ok(true)
 }
 
 /// Returns a message's lifetime plus the maximum delay for its files, or `None` without a lifetime.

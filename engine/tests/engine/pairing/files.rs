@@ -5,6 +5,7 @@ mod fairness;
 mod finished;
 mod from_members;
 mod keys;
+mod late_member;
 mod passed_on;
 mod removal;
 mod several_relays;

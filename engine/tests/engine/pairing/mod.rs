@@ -7,6 +7,7 @@ mod copies;
 mod ending;
 mod failures;
 mod files;
+mod gaps;
 mod history;
 mod log_canary;
 mod opening;

@@ -5,7 +5,7 @@
 
 use sealpost_protocol::addressing::Addressing;
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::conversation::with_text;
+use sealpost_protocol::conversation::{is_same_but_for_lifetime, with_text};
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 
 use crate::core::group::message::AppMessageId;
@@ -45,9 +45,9 @@ pub(crate) fn replace_passed_on(passed_on: &[u8], authentic: &[u8]) -> Vec<u8> {
         .unwrap_or_else(|| authentic.to_vec())
 }
 
-/// Whether two bodies with the same id can be the same message: equal, or one of them edited.
+/// Whether two bodies with the same id can be the same message, which may be edited or get a timer.
 pub(in crate::core) fn is_same_message(one: &[u8], other: &[u8]) -> bool {
-    one == other || is_edited(one) || is_edited(other)
+    is_same_but_for_lifetime(one, other) || is_edited(one) || is_edited(other)
 }
 
 pub(crate) fn is_edited(bytes: &[u8]) -> bool {

@@ -162,7 +162,7 @@ impl Device {
         relays
     }
 
-    /// Pushes a query or an answer, with the highest sequence number seen from its recipient.
+    /// Pushes a query or an answer, with what this device has seen and stored of its recipient.
     pub(super) fn push_copy_control(
         &mut self,
         outgoing: Outgoing,
@@ -172,6 +172,9 @@ impl Device {
         let (to, message) = (outgoing.to, ControlMessage::Copies(outgoing.message));
         let mut body = outgoing.fields.add_to(message.encode(rng));
         copy_control::add_highest_sequence(&mut body, self.peers.highest_sequence(&to.signing));
+        if let Some(holdings) = self.peers.holdings_for(&self.cx, &to.signing) {
+            holdings.add_to(&mut body);
+        }
         self.cx
             .push_untracked(outgoing.relay, to.noise, &body, now_ms, rng);
     }

@@ -10,6 +10,7 @@ use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::{
     Action, Attributes, MessageRef, ReceiptMessage, is_emoji, with_text,
 };
+use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::limit::{LIFETIME_S_MAX, LIFETIME_S_MIN};
 use sealpost_protocol::message_id::MessageId;
@@ -158,6 +159,17 @@ impl Device {
         Ok(())
     }
 
+    /// Gives this device's message with the stored `body` a lifetime, for everyone who has it.
+    pub(super) fn expire_own(&mut self, body: &[u8], lifetime_s: u32, now_ms: u64) {
+        let (author, mut attributes) = (self.cx.own_key(), Attributes::default());
+        attributes.lifetime_s = Some(lifetime_s);
+        if let Some(id) = Body::decode(body).id {
+            let audience = Audience::of(MessageRef { author, id }, body).unwrap_or(Audience::Group);
+            // This fails only if no sequence number is left, and then nothing can be sent.
+            let _ = self.act(&Action::Expire { id }, attributes, audience, now_ms);
+        }
+    }
+
     /// Deletes messages whose lifetime is over. Their copies in the outbox are still sent.
     pub(crate) fn handle_expired(&mut self, positions: impl IntoIterator<Item = u64>) {
         for position in positions {
@@ -221,7 +233,7 @@ impl Device {
     pub(super) fn receive_action(
         &mut self,
         from: &Member,
-        bytes: &[u8],
+        opened: &OpenedEnvelope,
         body: &Body,
         now_ms: u64,
     ) -> bool {
@@ -230,15 +242,25 @@ impl Device {
             Box::new(HiddenMessage {
                 member: from.clone(),
                 is_own: false,
-                body: bytes.to_vec(),
+                body: opened.body.clone(),
                 stored_at_ms: now_ms,
             })
         };
         match &body.kind {
             kind if !kind.is_hidden() => return false,
             BodyKind::Action(Action::SetTimer { lifetime_s }) => {
-                let timer = (body.attributes.version, *lifetime_s);
+                let (timer, before) = ((body.attributes.version, *lifetime_s), self.options.get());
                 self.options.apply_timer(cx, from, timer, now_ms);
+                // A timer without a serial is passed on, and so is older than its timestamp.
+                let stamp_ms = body.attributes.serial.map(|_| opened.timestamp_ms);
+                self.follow_timer(before, &author, stamp_ms, now_ms);
+            }
+            BodyKind::Action(Action::Expire { id }) => {
+                cx.save(Change::ActionStored(hidden()));
+                if self.receives_for_sending() {
+                    let target = MessageRef { author, id: *id };
+                    self.cx.save(Change::LateTimerDeferred(target, now_ms));
+                }
             }
             BodyKind::Action(_) => cx.save(Change::ActionStored(hidden())),
             kind if body.attributes.history_messages.is_some() => {
@@ -321,6 +343,7 @@ impl Device {
     pub(super) fn receive_receipt(
         &mut self,
         from: DeviceKeys,
+        sequence: u64,
         message: ReceiptMessage,
         now_ms: u64,
         lookup: &impl Lookup,
@@ -328,6 +351,7 @@ impl Device {
         let (cx, member) = (&mut self.cx, &from.signing);
         match message {
             ReceiptMessage::Receipt(new) => {
+                let new = (sequence, new);
                 for counter in self.peers.handle_receipt(cx, &from, new, now_ms, lookup)? {
                     let message = match self.exchanges.held_offer(member) == Some(counter) {
                         true => None,

@@ -105,6 +105,7 @@ impl Device {
         if self.compare_summaries(now_ms, rng) {
             self.announce(now_ms, rng);
         }
+        self.correct_unnoticed(&holds, now_ms, lookup);
         self.push_probes(now_ms, rng);
         self.follow_clocks(&holds, now_ms, lookup);
         self.check_contacts(now_ms);

@@ -162,6 +162,12 @@ impl Device {
                     if self.naming.is_own() && is_by_other && member.keys.signing != me.signing {
                         unnamed.push(member.keys);
                     }
+                    if first == Some(member.keys.noise) {
+                        self.peers.note_agreement(&member.keys.signing, now_ms);
+                    } else {
+                        self.peers
+                            .handle_admission(&member.keys.signing, by.as_ref(), now_ms);
+                    }
                     self.log_change(true, &member, by, seen_ms);
                 }
                 MembershipEffect::MemberRemoved {

@@ -255,6 +255,7 @@ impl Device {
             }
             BodyKind::Control(ControlMessage::Copies(message)) => {
                 if let Some(from) = from {
+                    self.check_restores(&opened, now_ms, lookup);
                     self.compare_sequences(&from, &opened, &message, now_ms);
                     self.receive_copy_control(&from, relay, message, request, lookup);
                 }
@@ -262,7 +263,7 @@ impl Device {
             BodyKind::Receipt(message) => {
                 if let Some(from) = from.filter(|_| cx.is_member()) {
                     // A failed lookup can be ignored, because a later request prompts another receipt.
-                    let _ = self.receive_receipt(from, message, now_ms, lookup);
+                    let _ = self.receive_receipt(from, opened.sequence, message, now_ms, lookup);
                 }
             }
             BodyKind::FileNotice(notice) => {
@@ -298,7 +299,7 @@ impl Device {
             }
             return reject(at, issue, now_ms, &mut self.cx.step);
         };
-        if !self.cx.is_member() || self.receive_action(&from, &opened.body, body, now_ms) {
+        if !self.cx.is_member() || self.receive_action(&from, &opened, body, now_ms) {
             self.record_copy(&opened, now_ms);
             return acknowledge(at, &mut self.cx.step);
         }
@@ -355,9 +356,10 @@ impl Device {
             }
             (Phase::Member, Some(membership)) => {
                 membership
-                    .handle_manifest(&author, manifest, now_ms)
+                    .handle_manifest(&author, manifest.clone(), now_ms)
                     .map_err(|_| DeliveryIssue::Unauthorized)?;
                 self.follow_membership(now_ms);
+                self.peers.handle_manifest(opened, &manifest, now_ms);
             }
             // Membership changes no longer matter to a device whose group is ending.
             _ => {}

@@ -70,8 +70,13 @@ impl Device {
                 continue;
             }
             if ours.members == theirs.members {
+                let before = self.options();
                 self.options
                     .compare_timer(&mut self.cx, &member, theirs.timer, now_ms);
+                self.follow_timer(before, &key, None, now_ms);
+                if !self.cx.outbox.has_copies_for(&member.keys.noise) {
+                    self.peers.note_agreement(&key, now_ms);
+                }
             }
             // Unconfirmed copies may hold what the member lacks, and their answer compares again.
             if !self.cx.outbox.is_sending_to(&member.keys.noise) {

@@ -71,6 +71,10 @@ impl MemberClock {
         self.wants_probe |= self.probed_ms.abs_diff(now_ms) >= DAY_MS;
     }
 
+    pub(in crate::core) const fn request_probe(&mut self) {
+        self.wants_probe = true;
+    }
+
     pub(in crate::core) const fn wants_probe(&self) -> bool {
         self.wants_probe
     }

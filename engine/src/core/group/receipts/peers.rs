@@ -12,10 +12,13 @@ use crate::core::group::context::Context;
 use crate::core::group::conversation::{Confirmation, Receipts, Resendable};
 use crate::core::group::members::Members;
 use crate::core::group::step::{Change, Lookup, LookupError, Step};
+use crate::core::timing::RESEND_HISTORY_MAX;
 
 mod clocks;
+pub(super) mod restores;
 #[cfg(test)]
 mod tests;
+pub(super) mod unnoticed;
 
 /// The receipt state for every other member, and this device's count of its own messages.
 #[derive(Default)]
@@ -25,18 +28,21 @@ pub(in crate::core) struct Peers {
     last_counted: (u64, u32),
     /// The members whose state must be saved in the next drain.
     changed: BTreeSet<SigningPublic>,
+    /// Whether this machine has raised `storeRestored`.
+    has_reported_restore: bool,
 }
 
 /// This device's messages.
 impl Peers {
-    pub(crate) const fn restore(
-        peers: BTreeMap<SigningPublic, Peer>,
+    pub(crate) fn restore(
+        mut peers: BTreeMap<SigningPublic, Peer>,
         last_counted: (u64, u32),
     ) -> Self {
+        peers.values_mut().for_each(|peer| peer.incoming.upgrade());
         Self {
             peers,
             last_counted,
-            changed: BTreeSet::new(),
+            ..Self::default()
         }
     }
 
@@ -78,11 +84,12 @@ impl Peers {
     }
 
     /// Saves what a member's receipt confirms, and returns the counters that should be resent now.
+    /// The receipt comes with the sequence number of its envelope.
     pub(crate) fn handle_receipt(
         &mut self,
         cx: &mut Context,
         from: &DeviceKeys,
-        mut receipt: Receipt,
+        (sequence, mut receipt): (u64, Receipt),
         now_ms: u64,
         lookup: &impl Lookup,
     ) -> Result<Vec<u64>, LookupError> {
@@ -93,8 +100,15 @@ impl Peers {
         }
         self.note_receipts_off(&cx.members, &from.signing);
         let last_counter = self.last_counter();
-        let take = |peer: &mut Peer| peer.outgoing.handle_receipt(&receipt, last_counter);
-        let Some(verdict) = self.change(&from.signing, take) else {
+        let take = |peer: &mut Peer| {
+            (!peer.losses.is_void(sequence)).then(|| {
+                let mut verdict = peer.outgoing.handle_receipt(&receipt, last_counter);
+                let found = peer.losses.handle_receipt(&receipt, sequence);
+                verdict.delivered.extend(found);
+                verdict
+            })
+        };
+        let Some(verdict) = self.change(&from.signing, take).flatten() else {
             return Ok(Vec::new());
         };
         let delivered = verdict.delivered.into_iter().map(|range| (range, false));
@@ -146,6 +160,10 @@ impl Peers {
 
     const fn last_counter(&self) -> u64 {
         self.last_counted.0
+    }
+
+    const fn oldest_resendable(&self) -> u64 {
+        self.last_counter().saturating_sub(RESEND_HISTORY_MAX - 1)
     }
 }
 
@@ -257,7 +275,8 @@ impl Peers {
             let request = peer.outgoing.next_request_ms(self.last_counter());
             let request = request.filter(|_| self.may_request(cx, to));
             let receipt = peer.incoming.next_receipt_ms();
-            request.into_iter().chain(receipt).min()
+            let correction = peer.has_unexamined().then_some(0);
+            request.into_iter().chain(receipt).chain(correction).min()
         };
         reachable.iter().filter_map(due).min()
     }

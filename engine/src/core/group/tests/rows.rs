@@ -8,20 +8,21 @@
 //! the disk simulations inject failures.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::conversation::Action;
+use sealpost_protocol::conversation::{Action, with_lifetime};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
 use crate::core::group::conversation::{
-    Confirmation, Conversation, HiddenMessage, Resendable, counted,
+    Confirmation, Conversation, HiddenMessage, Resendable, Written, counted,
 };
 use crate::core::group::group_name::GroupName;
 use crate::core::group::inbox::control_key;
-use crate::core::group::issue::DeliveryIssue;
+use crate::core::group::issue::{DeliveryIssue, SendFailure};
 use crate::core::group::members::roster::{MemberChange, Pin};
 use crate::core::group::membership::MembershipSnapshot;
 use crate::core::group::message::{AppMessageId, DeliveryState, NewMessage};
@@ -102,6 +103,8 @@ pub(crate) struct Rows {
     pub(crate) counted: BTreeMap<u64, (u32, Resendable)>,
     /// The sent messages for which a delivery receipt has arrived, by position and member.
     pub(crate) delivered: BTreeSet<(u64, MemberId)>,
+    /// The members that may have joined only after a message was written, by its position.
+    pub(crate) undecided: BTreeSet<(u64, MemberId)>,
 }
 
 impl Rows {
@@ -141,6 +144,7 @@ impl Rows {
             member_changes: Vec::new(),
             counted: BTreeMap::new(),
             delivered: BTreeSet::new(),
+            undecided: BTreeSet::new(),
         }
     }
 
@@ -234,6 +238,11 @@ impl Rows {
                 let key = (entry.sequence, entry.recipient.noise);
                 self.entries.insert(key, entry.recipient);
             }
+            Change::OutboxBodyReplaced(sequence, new) => {
+                self.bodies
+                    .entry(sequence)
+                    .and_modify(|(_, body)| *body = new.0);
+            }
             Change::OutboxEntryRemoved {
                 sequence,
                 recipient,
@@ -277,6 +286,13 @@ impl Rows {
                     self.change_delivery(&(position, member), state);
                 }
             }
+            Change::DeliveriesLost(member, counters) => self.lose(&member, counters),
+            Change::RecipientProposed(position, member) => {
+                self.undecided.insert((position, member.id));
+            }
+            Change::RecipientDropped(position, member) => {
+                self.undecided.remove(&(position, member));
+            }
             Change::GroupNamed { name, is_mine } => {
                 self.group_name = Some(name);
                 self.gave_name = is_mine;
@@ -316,6 +332,7 @@ impl Rows {
             | Change::MissedActionQueued(..) => {}
             // This store doesn't model disappearing messages or files.
             Change::TimerDeferred(_)
+            | Change::LateTimerDeferred(..)
             | Change::ExpiryAttributed(_)
             | Change::FileNoticeSent(_)
             | Change::FileNoticeReceived(_) => {}
@@ -334,13 +351,36 @@ impl Rows {
         if action.is_own {
             self.count(None, &action.body);
         }
-        if let BodyKind::Action(Action::Delete { id }) = Body::decode(&action.body).kind {
+        let body = Body::decode(&action.body);
+        if let BodyKind::Action(Action::Expire { id }) = body.kind {
+            let rows = self.rows.values_mut().filter(|row| row.app_id == Some(id));
+            let counted = self.counted.values_mut().map(|(_, of)| &mut of.body);
+            let counted = counted.filter(|body| Body::decode(body).id == Some(id));
+            for stored in rows.map(|row| &mut row.body).chain(counted) {
+                *stored = with_lifetime(stored, body.attributes.lifetime_s.unwrap()).unwrap();
+            }
+        }
+        if let BodyKind::Action(Action::Delete { id }) = body.kind {
             let author = &action.member.id;
             let is_match = |row: &NewMessage| row.author == *author && row.app_id == Some(id);
             if let Some((&position, _)) = self.rows.iter().find(|(_, row)| is_match(row)) {
                 self.delete(position);
             }
             self.deleted.insert((author.clone(), id));
+        }
+    }
+
+    fn lose(&mut self, member: &MemberId, counters: RangeInclusive<u64>) {
+        for position in self
+            .counted
+            .range(counters)
+            .filter_map(|(_, of)| of.1.position)
+        {
+            let key = (position, member.clone());
+            if let Some(state @ DeliveryState::OnRelay { .. }) = self.deliveries.get_mut(&key) {
+                *state = DeliveryState::Failed(SendFailure::Lost);
+                self.delivered.remove(&key);
+            }
         }
     }
 
@@ -412,6 +452,9 @@ impl Rows {
     fn resend(&mut self, position: u64, id: MessageId, members: Vec<MemberId>) {
         self.resends.insert(id, position);
         for member in members {
+            if let Some(key) = self.undecided.take(&(position, member.clone())) {
+                self.deliveries.insert(key, DeliveryState::Waiting);
+            }
             if let Some(delivery) = self.deliveries.get_mut(&(position, member))
                 && matches!(delivery, DeliveryState::Failed(_))
             {
@@ -514,6 +557,27 @@ impl Lookup for Rows {
             .map(|(_, message)| message.clone())
             .filter(is_in_audience);
         Ok(message.filter(|message| message.position.is_none_or(is_unconfirmed)))
+    }
+
+    fn written(&self, counter: u64, member: &MemberId) -> Result<Option<Written>, LookupError> {
+        let Some((_, message)) = self.counted.get(&counter).cloned() else {
+            return Ok(None);
+        };
+        let Some(position) = message.position else {
+            return Ok(Some(Written::action(message.body)));
+        };
+        let states = self
+            .deliveries
+            .iter()
+            .filter(|((of, _), _)| *of == position);
+        let states = Vec::from_iter(states.map(|(_, state)| state.code()));
+        Ok(self.rows.get(&position).map(|row| Written {
+            message,
+            id: Some(row.id),
+            at_ms: row.sent_at_ms,
+            is_in_audience: self.deliveries.contains_key(&(position, member.clone())),
+            is_unsent: states.contains(&"waiting") && !states.contains(&"onRelay"),
+        }))
     }
 }
 

@@ -371,6 +371,7 @@ impl Model {
             SendFailure::TooLarge => sent.is_large,
             SendFailure::Malformed => !sent.malformed_at.is_empty(),
             SendFailure::Expired => clock_ms >= sent.sent_at_ms.saturating_add(OUTBOX_LIFE_MS),
+            SendFailure::Lost => false,
         };
         if is_right || !sent.others.is_empty() {
             Ok(())

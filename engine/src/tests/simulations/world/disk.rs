@@ -9,7 +9,7 @@ use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, SigningPublic}
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
-use crate::core::group::conversation::Resendable;
+use crate::core::group::conversation::{Resendable, Written};
 use crate::core::group::device::{Device, Settings};
 use crate::core::group::message::{AppMessageId, DeliveryState, MessageHandle, NewMessage};
 use crate::core::group::sessions::run_marker::RunMarker;
@@ -227,6 +227,10 @@ impl Lookup for Disk {
         member: &MemberId,
     ) -> Result<Option<Resendable>, LookupError> {
         self.tables.undelivered(counter, member)
+    }
+
+    fn written(&self, counter: u64, member: &MemberId) -> Result<Option<Written>, LookupError> {
+        self.tables.written(counter, member)
     }
 
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {

@@ -60,6 +60,7 @@ impl Peers {
                 clock.handle_envelope(opened.sequence, stamp_ms, now_ms);
             },
         );
+        self.hear_witness(cx, opened, now_ms);
         // If a restart forgot this number, a replay could end a silence that begins before its date.
         if is_highest
             && stamp_ms > now_ms.saturating_add(CONTACT_PRECISION_MS)
@@ -191,6 +192,8 @@ impl Peers {
                     peer.undelivered.insert(counter);
                     break;
                 };
+                let message = message
+                    .filter(|of| !peer.outgoing.is_for_others(&to.signing, counter, &of.body));
                 if let Some(Ok(sequence)) = message.map(|of| cx.resend(of, &[to], now_ms)) {
                     resent += 1;
                     if sends_receipts == Some(true) {

@@ -68,7 +68,7 @@ fn receipt_for_messages_that_the_store_does_not_know_confirms_nothing() {
         checksum: 9,
     });
     let store = Rig::new(9, "restored").store;
-    let lost = peers.handle_receipt(&mut cx, &member, receipt, START_MS, &store);
+    let lost = peers.handle_receipt(&mut cx, &member, (1, receipt), START_MS, &store);
     assert_eq!(lost, Ok(Vec::new()));
     assert!(take_writes(&mut cx).is_empty());
 }

@@ -6,7 +6,7 @@ use sealpost_protocol::key::{DeviceSecrets, MemberId};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
-use crate::core::group::conversation::Resendable;
+use crate::core::group::conversation::{Resendable, Written};
 use crate::core::group::message::{AppMessageId, DeliveryState};
 use crate::core::group::step::{Change, Lookup, LookupError, StoredContent};
 use crate::core::group::tests::rows::Rows;
@@ -126,6 +126,10 @@ impl Lookup for Store {
         member: &MemberId,
     ) -> Result<Option<Resendable>, LookupError> {
         self.readable()?.undelivered(counter, member)
+    }
+
+    fn written(&self, counter: u64, member: &MemberId) -> Result<Option<Written>, LookupError> {
+        self.readable()?.written(counter, member)
     }
 
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {

@@ -34,7 +34,7 @@ impl World {
                 }
                 // Changes of the members and the relays can leave a recipient out of reach.
                 SendFailure::Expired => !self.has_mishaps,
-                SendFailure::Malformed => false,
+                SendFailure::Malformed | SendFailure::Lost => false,
             },
             _ => false,
         }
