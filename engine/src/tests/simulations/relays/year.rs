@@ -61,6 +61,8 @@ pub(super) struct Ledger {
     dismissed: BTreeSet<usize>,
     /// Each device, with the servers about which it may have made a choice.
     pub(super) choices: BTreeSet<(usize, usize)>,
+    /// The devices whose folders were put back.
+    restored: BTreeSet<usize>,
     /// The texts that each device has ever shown.
     shown: BTreeSet<(usize, u128)>,
     /// The members, each with the removed devices for which it must seal nothing any more.
@@ -116,6 +118,7 @@ fn play(world: &mut World) -> Verdict {
     world.write_for_a_day()?;
     world.judge_shared_state()?;
     world.judge_texts()?;
+    world.judge_losses()?;
     world.pass(FADING_MS)?;
     world.judge_silence()
 }

@@ -106,6 +106,7 @@ impl World {
         let copied_ms = folder.copied_ms - START_MS;
         self.note(|_| format!("* d{index} is restored to {copied_ms} ms"));
         self.count("restores");
+        self.ledger.restored.insert(index);
         let node = &mut self.nodes[index];
         (node.disk, node.stands_in) = (folder.disk, folder.stands_in);
         self.start(index);

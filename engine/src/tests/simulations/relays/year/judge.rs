@@ -3,13 +3,15 @@
 //! - They agree on the members and their names, the group's name, the timer and the relays.
 //! - If one of them knows of a removal, neither seals anything but that removal for its device.
 //! - Each text that one still has was shown by the other, or its author shows it as failed.
+//! - If a restore has taken a text away, its device has an issue, and its author no receipt.
 //! - Once they are idle, they push nothing but the renewals of their lists of relays.
 //!
 //! Besides, no device loses its membership unless a user wanted that, and no text is shown as
 //! delivered unless it was. [`super::exceptions`] has the cases that the product doesn't promise.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use crate::core::group::issue::DeliveryIssue;
 use crate::core::group::message::DeliveryState;
 use crate::core::group::relays::relay_list::ListedState;
 use crate::core::group::step::{Change, Push};
@@ -123,6 +125,33 @@ impl World {
                     _ if !pairs.contains(&(from, to)) => "copies for devices out of reach",
                     state => return Err(lost(state.code())),
                 });
+            }
+        }
+        Ok(())
+    }
+
+    /// An author that was restored too uses counters again, which can hide a loss.
+    pub(super) fn judge_losses(&mut self) -> Verdict {
+        for (from, to) in self.judged_pairs() {
+            if self.ledger.restored.contains(&from) {
+                continue;
+            }
+            let (author, member) = (self.nodes[from].disk.clone(), &self.nodes[to]);
+            let held = BTreeSet::from_iter(member.disk.rows.values().map(number_of));
+            let is_told = member.disk.issues.contains(&DeliveryIssue::StoreRestored);
+            let id = member.keys.signing.member_id();
+            for (position, row) in author.rows.iter().filter(|(_, row)| row.own) {
+                let (number, copy) = (number_of(row), (*position, id.clone()));
+                if held.contains(&number) || !self.ledger.shown.contains(&(to, number)) {
+                    continue;
+                }
+                let is_failed = matches!(author.deliveries[&copy], DeliveryState::Failed(_));
+                if !is_told || !is_failed || author.delivered.contains(&copy) {
+                    return Err(format!(
+                        "d{from}>d{to}: a restore took text {number} silently"
+                    ));
+                }
+                self.count("copies that a restore took");
             }
         }
         Ok(())
