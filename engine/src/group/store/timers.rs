@@ -84,7 +84,7 @@ pub(super) fn shorten_life(
         BodyKind::Files(offer) if connection.value(sql, [integer(position)])? => offer
             .expires_at_ms
             .saturating_sub(now_ms)
-            .min(TRANSFER_LIFE_MS),
+            .min(FILE_TIMER_WAIT_MS_MAX),
         _ => 0,
     };
     connection.write(
