@@ -210,7 +210,7 @@ export interface Commands {
   cancelFile: Command<MessageIn, void>;
   /** Cancels a download or a save, but never deletes the transfer on the relay. */
   cancelDownload: Command<MessageIn, void>;
-  /** Removes a transfer's copy from the profile, even the last one. Does nothing while an upload or a save needs it. */
+  /** Removes a transfer's copy from the profile, even the last one. Fails while an upload or a save needs it. */
   removeFileCopy: Command<MessageIn, void>;
   /** Removes the copies whose saved files or originals are [in a safe place](../storage.md#free-up-space), and names the others. */
   freeFileSpace: () => Promise<FileSpace>;
