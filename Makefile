@@ -66,7 +66,7 @@ wormhole: setup ## the tests of Magic Wormhole's client and server, Python and R
 ##@ Search for bugs
 .PHONY: model sim sim-membership sim-link soak soak-cluster fuzz
 
-model: setup ## real clients against the model of who may hold which text, for SECONDS seconds; ONLY=year for year-long histories; SEED= the first history
+model: setup ## real clients against the model of who may hold which text, for SECONDS seconds; ONLY=year for year-long histories, ONLY=faults for those that can lose messages; SEED= the first history
 	@SEALPOST_DISCOVERY=off SEALPOST_MODEL_SECONDS=$(SECONDS) SEALPOST_SEED=$(or $(SEED),1) cargo test --quiet --test model -- --nocapture --include-ignored $(or $(ONLY),audience)
 
 sim: setup ## simulated histories for SECONDS seconds (SECONDS=600); ONLY=delivery, relays, year, transfers or receipts; SEED= one history

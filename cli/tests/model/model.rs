@@ -60,11 +60,22 @@ struct Message {
     phones: Option<BTreeSet<usize>>,
     version: usize,
     lifetime_s: Option<u32>,
+    timing: Timing,
     is_deleted: bool,
     /// Whether its last change is known to have reached all members.
     has_spread: bool,
     /// The devices that are meant to have it.
     copies: BTreeMap<usize, Held>,
+}
+
+/// When a message gets its timer.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Timing {
+    AtOnce,
+    /// Once its author has learned of the timer.
+    Late,
+    /// The timer has changed again before that, so the message may get any.
+    Unknown,
 }
 
 /// What is known about one device's copy of a message.
@@ -92,6 +103,7 @@ impl Model {
             phones: None,
             version: 0,
             lifetime_s,
+            timing: Timing::AtOnce,
             is_deleted: false,
             has_spread: false,
             copies: audience.iter().map(|&to| (to, Held::default())).collect(),
@@ -102,6 +114,37 @@ impl Model {
         Marker {
             message,
             version: 0,
+        }
+    }
+
+    /// The author of a new message hasn't heard of some members, or of the timer.
+    pub(crate) fn note_unnoticed(
+        &mut self,
+        message: usize,
+        members: &BTreeSet<usize>,
+        is_timer_late: bool,
+    ) {
+        let message = &mut self.messages[message];
+        if is_timer_late {
+            message.timing = Timing::Late;
+        }
+        // It may disappear before its author hears of them.
+        for &member in members.iter().filter(|_| message.lifetime_s.is_some()) {
+            message.copies.get_mut(&member).unwrap().kept_until_ms = Some(0);
+        }
+    }
+
+    pub(crate) fn set_timer(&mut self, timer_s: Option<u32>) {
+        self.timer_s = timer_s;
+        for message in self
+            .messages
+            .iter_mut()
+            .filter(|it| it.timing == Timing::Late)
+        {
+            message.timing = Timing::Unknown;
+            for copy in message.copies.values_mut() {
+                (copy.kept_until_ms, copy.gone_at_ms) = (Some(0), None);
+            }
         }
     }
 
@@ -165,7 +208,12 @@ impl Model {
     /// The device has shown the whole message, so its timer must be running.
     pub(crate) fn require_timer(&mut self, device: usize, message: usize, now_ms: u64) {
         let message = &mut self.messages[message];
-        let expiry_ms = message.expiry_ms(now_ms);
+        let is_running = match message.timing {
+            Timing::AtOnce => true,
+            Timing::Late => device != message.author,
+            Timing::Unknown => false,
+        };
+        let expiry_ms = message.expiry_ms(now_ms).filter(|_| is_running);
         let copy = message.copy(device);
         copy.gone_at_ms = copy.gone_at_ms.or(expiry_ms);
     }
@@ -175,6 +223,9 @@ impl Model {
         let messages = self.messages.iter_mut();
         for message in messages.filter(|message| self.members.contains(&message.author)) {
             message.has_spread = true;
+            if message.timing == Timing::Late {
+                message.timing = Timing::AtOnce;
+            }
             for (device, copy) in &mut message.copies {
                 if self.members.contains(device) {
                     copy.oldest_version = message.version;
@@ -206,7 +257,8 @@ impl Model {
         } else if message.is_deleted {
             Some("the message was deleted")
         } else {
-            (lifetime_s != message.lifetime_s).then_some("it has the wrong timer")
+            let is_known = message.timing != Timing::Unknown;
+            (is_known && lifetime_s != message.lifetime_s).then_some("it has the wrong timer")
         }
     }
 

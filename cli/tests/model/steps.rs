@@ -177,19 +177,24 @@ impl World {
         }
     }
 
-    /// Online, a message is for the true members under the true timer. Offline, it is for those
-    /// that its author knows.
+    /// A message is for the true members under the true timer, also if its author is offline and
+    /// knows neither. A shorter timer that the author knows stays.
     async fn new_marker(&mut self, author: usize, to: Option<Addressees>) -> Marker {
-        let (mut audience, mut timer_s) = (self.model.members.clone(), self.model.timer_s);
+        let (audience, mut timer_s) = (self.model.members.clone(), self.model.timer_s);
+        let (mut unknown, mut is_timer_late) = (audience.clone(), false);
+        unknown.retain(|to| *to != author && !self.relay.is_up());
         if !self.relay.is_up() {
             let view = self.devices[author].view().await;
             let knows = |id: String| view.members.iter().any(|member| member.id == id);
-            audience.retain(|&to| to == author || knows(self.devices[to].member_id()));
-            timer_s = view.timer_seconds;
+            unknown.retain(|&to| !knows(self.devices[to].member_id()));
+            timer_s = timer_s.into_iter().chain(view.timer_seconds).min();
+            is_timer_late = timer_s != view.timer_seconds;
         }
         let marker = self
             .model
             .write(author, &audience, timer_s, self.clock.now_ms());
+        self.model
+            .note_unnoticed(marker.message, &unknown, is_timer_late);
         eprintln!("    {marker} for {audience:?} with the timer {timer_s:?}");
         if let Some(to) = to {
             eprintln!("    but only for {to:?}");
@@ -320,7 +325,7 @@ impl World {
             .set_timer(SetTimer { group, seconds })
             .await
             .unwrap();
-        self.model.timer_s = seconds;
+        self.model.set_timer(seconds);
     }
 
     async fn remove(&mut self, actor: usize) {

@@ -243,11 +243,15 @@ impl Household {
                 let mut copies = delivery.iter().flat_map(|all| &all.recipients);
                 let is_marked =
                     copies.any(|it| it.member == id && it.state == DeliveryState::Failed);
+                let issues = self.computers[sent.author].issues().await;
+                let is_asked = issues
+                    .iter()
+                    .any(|issue| issue.code == "memberJoined" && json!(issue.args)["member"] == id);
                 let issues = self.computers[to].issues().await;
                 let is_told = issues
                     .iter()
                     .any(|issue| GAP_ISSUES.contains(&&*issue.code));
-                if !has_marks || !(is_marked || is_told) {
+                if !has_marks || !(is_marked || is_asked || is_told) {
                     let (author, shown) = (sent.author, json!(delivery));
                     return Err(format!(
                         "device {to} lacks {number}; {author} shows {shown}"
