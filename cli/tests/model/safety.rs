@@ -77,6 +77,7 @@ pub(crate) async fn run_alone(disks: &Path) {
         Step::DeleteOriginal,
         Step::Free,
         Step::SendOnFullDisk,
+        Step::Restore,
     ] {
         household.take(0, step).await;
     }

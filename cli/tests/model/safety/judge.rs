@@ -262,6 +262,15 @@ impl Household {
         Ok(())
     }
 
+    /// Rule 4: without another computer, only its phones can show that a profile was put back.
+    pub(super) async fn check_told_of_restore(&self, member: usize) -> Verdict {
+        let issues = self.computers[member].issues().await;
+        let is_told = issues.iter().any(|issue| issue.code == "storeRestored");
+        is_told
+            .then_some(())
+            .ok_or(format!("device {member} lacks a text, and doesn't know"))
+    }
+
     /// Rule 4: a phone gets all that its computer has for the whole group.
     async fn check_phones(&mut self) {
         if self.computers[0].is_removed {

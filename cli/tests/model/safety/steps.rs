@@ -55,7 +55,7 @@ pub(super) enum Step {
     Free,
     Admit,
     Remove,
-    /// The actor gets a text, and then its profile is put back to before that.
+    /// The actor gets or writes a text, and then its profile is put back to before that.
     Restore,
     SwitchReceipts,
     /// Switches another member on or off.
@@ -101,6 +101,7 @@ const WEIGHTS: [(Step, usize); 26] = [
 impl Household {
     pub(super) fn random_step(&mut self) -> Step {
         let (members, running) = (self.members().len(), self.running().len());
+        let is_alone = self.computers.len() == 1;
         let is_online = self.relays.iter().all(|relay| relay.is_up);
         let has_true_time = self.computers.iter().all(|one| !one.has_wrong_clock);
         let may_admit = members < self.computers_max && is_online && has_true_time;
@@ -110,7 +111,7 @@ impl Household {
             Step::WriteBehindNewcomer => may_admit && members > 1,
             Step::Remove => members > 1 && is_online,
             Step::SwitchPower => members > 1,
-            Step::Restore => running > 1 && is_online,
+            Step::Restore => (running > 1 || is_alone) && is_online,
             _ => true,
         });
         self.pick(possible).unwrap()
@@ -314,7 +315,11 @@ impl Household {
     }
 
     async fn restore(&mut self, actor: usize) {
-        let (writer, copy) = (self.other(actor, self.running()), tempfile::tempdir());
+        let (is_alone, copy) = (self.computers.len() == 1, tempfile::tempdir());
+        let writer = match is_alone {
+            true => actor,
+            false => self.other(actor, self.running()),
+        };
         let profile = self.computers[actor].device.path("device");
         self.computers[actor].device.stop().await;
         copy_folder(&profile, copy.as_ref().unwrap().path()).unwrap();
@@ -325,6 +330,10 @@ impl Household {
         std::fs::remove_dir_all(&profile).unwrap();
         copy_folder(copy.unwrap().path(), &profile).unwrap();
         self.computers[actor].start().await;
+        if is_alone {
+            self.insist(async |this| this.check_told_of_restore(actor).await)
+                .await;
+        }
     }
 
     async fn switch_receipts(&mut self, actor: usize) {
