@@ -225,6 +225,16 @@ impl Groups {
         self.visit(group, |group| group.issues.handle(&issue));
     }
 
+    /// Tells the user of a restore in the groups that have no other computer to reveal it.
+    pub(crate) async fn report_restore(&self) {
+        for (_, engine) in self.engines() {
+            if engine.members().is_empty() {
+                // A group that is closing or can't be written has nobody to tell.
+                let _ = engine.report_restore().await;
+            }
+        }
+    }
+
     /// Returns a page of the delivery issues of one or all groups, newest first. Fails with
     /// `storage`.
     pub(crate) async fn delivery_issues(&self, args: ReadIssues) -> Result<IssuePage, Error> {

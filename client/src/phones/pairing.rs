@@ -83,10 +83,14 @@ pub(crate) async fn follow(phones: Weak<Phones>, links: Links, mut events: Links
         let Some(phones) = phones.upgrade() else {
             return;
         };
-        if let LinksEvent::Changed(_) = event {
-            phones.follow_pairing(&links).await;
-            phones.update_forwarding(&links);
-            phones.context.changed();
+        match event {
+            LinksEvent::Changed(_) => {
+                phones.follow_pairing(&links).await;
+                phones.update_forwarding(&links);
+                phones.context.changed();
+            }
+            LinksEvent::Restored(_) => phones.groups.report_restore().await,
+            LinksEvent::Arrived(_) | LinksEvent::Sent(_) => {}
         }
         drop(phones);
         pause(PACE).await;

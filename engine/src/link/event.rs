@@ -12,6 +12,8 @@ pub enum LinksEvent {
     Arrived(LinkName),
     /// Something that was sent got further, or failed: see [`super::Links::outbox`].
     Sent(LinkName),
+    /// The other device has shown that this one was put back from an older copy.
+    Restored(LinkName),
 }
 
 /// The events for one listener, from the call on that made this.

@@ -186,12 +186,7 @@ impl Custodian {
         if is_due && let Some(message) = message {
             let is_own = held.is_own;
             let issue = DeliveryIssue::NoRoomForFiles { message, is_own };
-            let actor = group.engine.actor();
-            let raised = actor.call(move |device, now_ms, _| {
-                device.handle_file_issue(issue, now_ms);
-                Ok(())
-            });
-            raised.await?;
+            group.engine.raise(issue).await?;
         }
         let note = move |transfer: &Transfer| {
             transfer.update(|record| record.plan.is_lack_of_room_reported = is_due)

@@ -282,6 +282,9 @@ impl Link {
             self.row.floor = ack.sequence;
             self.outbox.requeue_all(&mut self.step);
             self.sending.known = None;
+            self.step
+                .effects
+                .push(LinkEffect::Tell(LinkEvent::Restored));
             return;
         }
         self.sending.acknowledged = Some(ack);

@@ -470,6 +470,8 @@ pub(crate) enum LinkEvent {
     ConditionChanged,
     /// The link is over, because of the other device.
     PeerUnpaired,
+    /// The other device has had more from this one than its store knows of.
+    Restored,
 }
 
 /// Why a row won't arrive.

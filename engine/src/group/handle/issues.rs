@@ -14,6 +14,7 @@ use crate::core::error::{EngineError, StorageFault};
 use crate::core::group::contact::MemberIssue;
 use crate::core::group::device::Device;
 use crate::core::group::history::{IssueSummary, PAGE_ROWS_MAX, StoredIssue};
+use crate::core::group::issue::DeliveryIssue;
 use crate::group::store::Store;
 
 type ReadPage = fn(&Store, Option<u64>, usize) -> Result<Vec<StoredIssue>, StorageFault>;
@@ -34,6 +35,33 @@ impl Engine {
                 Ok(summary)
             })
             .await
+    }
+
+    /// Raises `storeRestored` unless it is listed, because something outside the group has shown
+    /// that the profile was put back from an older copy.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn report_restore(&self) -> Result<(), EngineError> {
+        let issue = DeliveryIssue::StoreRestored;
+        let code = issue.code();
+        if !self
+            .actor
+            .query(move |store, _| store.has_issue(code))
+            .await?
+        {
+            self.raise(issue).await?;
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn raise(&self, issue: DeliveryIssue) -> Result<(), EngineError> {
+        let raised = self.actor.call(move |device, now_ms, _| {
+            device.handle_issue(issue, now_ms);
+            Ok(())
+        });
+        raised.await
     }
 
     pub(super) async fn read_issues(

@@ -258,6 +258,11 @@ impl Store {
         self.connection.write(&sql, [integer(id)])
     }
 
+    pub(crate) fn has_issue(&self, code: &str) -> Result<bool, StorageFault> {
+        let sql = "SELECT EXISTS (SELECT 1 FROM delivery_issue WHERE code = ?1)";
+        self.connection.value(sql, [code])
+    }
+
     pub(crate) fn issue_count(&self) -> Result<u64, StorageFault> {
         let sql = "SELECT count(*) FROM delivery_issue";
         self.connection.value(sql, [])

@@ -182,6 +182,7 @@ impl Actor {
             | LinkEvent::RowSuperseded(_)
             | LinkEvent::RowFailed { .. } => LinksEvent::Sent(name),
             LinkEvent::ConditionChanged | LinkEvent::PeerUnpaired => LinksEvent::Changed(name),
+            LinkEvent::Restored => LinksEvent::Restored(name),
         };
         self.shared.listeners.emit(&event);
     }

@@ -14,8 +14,6 @@ use crate::core::group::conversation::{
     HiddenMessage, MissedAction, PassedMessages, Receipts, StoredFileNotice, counted,
 };
 use crate::core::group::event::Member;
-use crate::core::group::inbox;
-use crate::core::group::issue::DeliveryIssue;
 use crate::core::group::step::Change;
 
 /// Passing the history on.
@@ -130,10 +128,6 @@ impl Device {
         peers.retain(|peer| !self.is_outdated(&peer.keys.signing));
         peers.sort_by_key(|peer| !self.cx.members.has_announced(&peer.keys.signing));
         peers
-    }
-
-    pub(crate) fn handle_file_issue(&mut self, issue: DeliveryIssue, now_ms: u64) {
-        inbox::raise(issue, now_ms, &mut self.cx.step);
     }
 
     fn recipients_of_offer(&self, offer: Option<&Addressed>) -> Vec<Member> {

@@ -25,6 +25,11 @@ const MALFORMED: DeliveryIssue = DeliveryIssue::Unreadable(Unreadable::Malformed
 
 /// Blobs and the message handler.
 impl Device {
+    /// Raises an issue that was found outside this machine, such as in a transfer.
+    pub(crate) fn handle_issue(&mut self, issue: DeliveryIssue, now_ms: u64) {
+        inbox::raise(issue, now_ms, &mut self.cx.step);
+    }
+
     /// Queues a blob that the relay delivered, to be processed when the machine is drained.
     #[cfg(test)]
     pub(crate) fn handle_deliver(&mut self, session: SessionId, blob: u64, envelope: Vec<u8>) {
