@@ -127,6 +127,8 @@ pub struct Status {
     pub room_held_for: Vec<DeviceName>,
     /// Whether this device or its phone is the sender.
     pub is_own: bool,
+    /// Whether the sender has been removed from the group.
+    pub is_author_removed: bool,
     /// The path, for display, of the source file that last couldn't be read.
     pub failed_source: Option<String>,
     /// `false` if this device is the sender and its upload is incomplete or was withdrawn.
@@ -197,7 +199,7 @@ struct Group {
     /// Held during a send and while orphaned files are removed. A send writes its files before its
     /// message, so they would otherwise be mistaken for orphans.
     creating: tokio::sync::Mutex<()>,
-    /// Held while a batch of chunks is copied from ordinary files.
+    /// Held while a transfer without an upload is copied from ordinary files.
     copying: tokio::sync::Mutex<()>,
     /// Held while the history is searched for offers, so that no two searches overlap.
     refreshing: tokio::sync::Mutex<()>,

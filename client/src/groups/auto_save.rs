@@ -309,6 +309,8 @@ impl Pass<'_> {
             }
             Some(_) => {}
             None if was_requested || status.was_save_requested => return Ok(()),
+            // The device may have been stolen, and its files planted.
+            None if status.is_author_removed => return Ok(()),
             None if matches!(status.state, State::Failed(_)) && !status.is_readable => {
                 return Ok(());
             }

@@ -15,7 +15,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use sealpost_engine::profile::{Profile, files_path};
-use sealpost_engine::tasks::{idle, timeout};
+use sealpost_engine::tasks::{idle, pause, timeout};
 use sealpost_engine::transfer::{Custodian, Destination, ForCaller, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
@@ -40,6 +40,9 @@ const CHANGES_PER_ROUND: usize = 1_024;
 
 /// How often a refresh or a cleanup is repeated without a reason, in case the last one has failed.
 const RETRY_INTERVAL: Duration = Duration::from_secs(300);
+
+/// The minimum time between two reviews, each of which lists all transfers that are due.
+const REVIEW_INTERVAL: Duration = Duration::from_millis(250);
 
 pub(super) fn files_folder(profile: &Profile, group: &str) -> PathBuf {
     files_path(profile.directory(), group)
@@ -112,6 +115,8 @@ impl Files {
             issues.invalidate();
             context.changed();
         }
+        drop(self);
+        pause(REVIEW_INTERVAL).await;
     }
 
     /// Spawns a task that cleans up transfers now and after each [`Self::clean_up`] call.

@@ -20,8 +20,12 @@ impl Transfer {
     /// Runs [`Task::Copy`](crate::core::transfer::Task). If the files are gone, the plan goes on
     /// with a download.
     pub(super) async fn copy(self: &Arc<Self>) -> Result<(), Fault> {
+        use Failure::{SourceChanged, SourceMissing, SourceUnreadable};
+
+        // These copies take turns, because together they would only slow the disk down.
+        let _turn = self.group.copying.lock().await;
         match self.copy_chunks().await.map_err(Fault::from) {
-            Err(Fault::Failed(Failure::SourceChanged | Failure::SourceMissing)) => {
+            Err(Fault::Failed(SourceChanged | SourceMissing | SourceUnreadable)) => {
                 let noted = self.on_disk(|transfer| transfer.set_files_readable(false));
                 noted.await?;
             }
@@ -66,21 +70,24 @@ impl Transfer {
         }
     }
 
-    /// Ends a copy that nobody has asked for. The job stores that with the outcome of its task.
+    /// Ends a copy that nobody has asked for.
     pub(super) async fn give_up_copy(self: &Arc<Self>) {
         self.on_disk(|transfer| {
             let _updating = lock(&transfer.updating);
             let mut record = transfer.record();
             record.plan.handle_no_room(transfer.group.engine.now_ms());
-            transfer.cache_record(record);
+            if transfer
+                .update(|stored| stored.clone_from(&record))
+                .is_err()
+            {
+                transfer.cache_record(record);
+            }
         })
         .await;
     }
 
     async fn copy_chunks(self: &Arc<Self>) -> Result<(), TransferError> {
         while !self.plan().1.is_kept() {
-            // Copies take turns, because together they would only slow the disk down.
-            let _turn = self.group.copying.lock().await;
             self.on_disk(Self::copy_batch).await?;
         }
         Ok(())

@@ -9,17 +9,17 @@ use std::sync::atomic::Ordering;
 
 use sealpost_protocol::key::MemberId;
 
-use super::duplicates::SafePlaces;
+use super::duplicates::{SafePlaces, with_timeout};
 use super::handle::Transfer;
 use super::storage::Reserve;
 use super::{TransferError, Transfers, blocking};
 use crate::core::group::issue::DeliveryIssue;
 use crate::core::timing::{COPY_KEPT_MS, CUSTODY_RETRY_MS};
-use crate::core::transfer::{Custody, Fetching, Need, Stage};
+use crate::core::transfer::{Custody, Fetching, Need};
 use crate::group::store::Store;
 
-/// How many of one author's transfers are copied at a time. A whole history may be due at once, and
-/// an author that is off must not hold up the files of the others.
+/// How many of one author's older transfers are copied at a time. A whole history may be due at
+/// once, and an author that is off must not hold up the files of the others.
 const RUNNING_MAX: usize = 8;
 
 /// One round over the transfers of a group that are due for review.
@@ -57,18 +57,18 @@ impl Custodian {
         let mut running = BTreeMap::<MemberId, usize>::new();
         for transfer in self.transfers.cache.all() {
             let (plan, held) = transfer.plan();
-            let is_running = plan.wants_unasked_copy() && plan.next_task(held).is_some();
+            // A missing source may wait for a member for good, while other sources can be copied.
+            let is_running = plan.wants_unasked_copy()
+                && plan.next_task(held).is_some()
+                && (!held.is_own || plan.is_readable(held));
             *running.entry(transfer.author.clone()).or_default() += usize::from(is_running);
         }
-        for (position, author) in group.store(Store::transfers_to_review).await? {
-            let running = running.entry(author).or_default();
-            if *running < RUNNING_MAX {
-                let reviewed = self.review(position).await;
-                *running += usize::from(reviewed == Ok(true));
-                match reviewed {
+        for due in group.store(Store::transfers_to_review).await? {
+            let running = running.entry(due.author).or_default();
+            if due.is_recent || *running < RUNNING_MAX {
+                match self.review(due.position).await {
                     Err(error @ TransferError::Engine(_)) => return Err(error),
-                    Err(_) => self.postpone(position).await?,
-                    Ok(_) => {}
+                    reviewed => *running += usize::from(reviewed == Ok(true)),
                 }
             }
         }
@@ -77,34 +77,55 @@ impl Custodian {
 
     /// Returns whether a copy has begun.
     async fn review(&mut self, position: u64) -> Result<bool, TransferError> {
+        // This time stays if the review is interrupted, or has to be repeated.
+        let (group, now_ms) = (Arc::clone(&self.transfers.group), self.now_ms());
+        let retry_ms = now_ms + CUSTODY_RETRY_MS;
+        let postpone = move |store: &Store| store.postpone_review(position, retry_ms);
+        group.store_deferred(postpone).await?;
         let transfer = self.transfers.load(position).await?;
-        if transfer.stage() == Stage::Active {
+        let (plan, held) = transfer.plan();
+        if plan.is_busy(held) {
             return Ok(false);
         }
-        // Cleared first, so that a change during the review makes the transfer due again.
-        self.schedule(position, None).await?;
         self.find_source(&transfer).await?;
-        let (custody, now_ms) = (self.custody(&transfer).await?, self.now_ms());
-        let need = match custody.need(now_ms) {
-            Need::UnlessSafe if self.is_exposed(&transfer).await? => Need::Copy,
-            need => need,
+        let custody = self.custody(&transfer).await?;
+        let next_ms = match custody.need(now_ms) {
+            Need::Copy => return self.take_copy(&transfer, custody).await,
+            Need::UnlessSafe if self.is_exposed(&transfer).await? => {
+                return self.take_copy(&transfer, custody).await;
+            }
+            Need::Later(at_ms) => Some(at_ms),
+            Need::None | Need::UnlessSafe => None,
         };
+        self.set_issue(&transfer, false).await?;
+        let finish = move |store: &Store| store.finish_review(position, retry_ms, next_ms);
+        group.store_deferred(finish).await.map(|()| false)
+    }
+
+    /// Begins the copy if it fits, and returns whether it has.
+    async fn take_copy(
+        &mut self,
+        transfer: &Arc<Transfer>,
+        custody: Custody,
+    ) -> Result<bool, TransferError> {
+        let now_ms = self.now_ms();
         let reserve = Reserve::Unasked(custody.reserved_bytes(now_ms));
-        let fits = move |transfer: &Transfer| {
-            let chunks = transfer.plan().1.chunks;
-            transfer.storage.check_room(chunks, reserve).is_ok()
-        };
-        let is_refused =
-            need == Need::Copy && (custody.was_just_tried(now_ms) || !transfer.on_disk(fits).await);
-        self.set_issue(&transfer, is_refused && custody.is_urgent(now_ms))
-            .await?;
-        match need {
-            Need::Copy if is_refused => self.postpone(position).await?,
-            Need::Copy => return self.begin_copy(position, custody).await.map(|()| true),
-            Need::Later(at_ms) => self.schedule(position, Some(at_ms)).await?,
-            Need::None | Need::UnlessSafe => {}
+        let fits = move |it: &Transfer| it.storage.check_room(custody.held.chunks, reserve).is_ok();
+        if !transfer.on_disk(fits).await {
+            self.set_issue(transfer, custody.is_urgent(now_ms)).await?;
+            return Ok(false);
         }
-        Ok(false)
+        if custody.was_just_tried(now_ms) {
+            return Ok(false);
+        }
+        // The issue ends with the review that follows the copy.
+        let begin = move |transfer: &Transfer| match transfer.plan().0 == custody.plan {
+            true => transfer.update(|record| record.plan.handle_custody()),
+            // The user has acted meanwhile.
+            false => Ok(()),
+        };
+        let begun = self.transfers.change(transfer.position, begin).await;
+        begun.map(|()| true)
     }
 
     async fn custody(&self, transfer: &Transfer) -> Result<Custody, TransferError> {
@@ -137,20 +158,25 @@ impl Custodian {
     }
 
     /// Looks for a source that was missing, or whose copy release 0.4 has deleted to free space.
+    /// Fails if its drive doesn't answer, because a copy would hang there.
     async fn find_source(&self, transfer: &Arc<Transfer>) -> Result<(), TransferError> {
         let ((plan, held), position) = (transfer.plan(), transfer.position);
-        if !held.is_own || plan.is_readable(held) || plan.is_withdrawn() || plan.is_declined {
+        if !held.is_own || held.is_kept() || plan.is_withdrawn() || plan.is_declined {
             return Ok(());
         }
         let read = Arc::clone(transfer);
-        let is_intact = move || read.sealing().is_ok_and(|it| it.source.looks_intact());
-        if plan.has_source {
-            self.transfers.load_rechecked(position).await?;
-        } else if blocking(is_intact).await {
-            let adopt = |transfer: &Transfer| transfer.update(|it| it.plan.has_source = true);
-            self.transfers.change(position, adopt).await?;
+        let is_intact = blocking(move || match read.sealing() {
+            Ok(sealing) => with_timeout(move || Ok(sealing.source.looks_intact())),
+            Err(_) => Ok(false),
+        });
+        if !is_intact.await.map_err(TransferError::destination)? || plan.is_readable(held) {
+            return Ok(());
         }
-        Ok(())
+        let adopt = |transfer: &Transfer| transfer.update(|it| it.plan.has_source = true);
+        match plan.has_source {
+            true => self.transfers.load_rechecked(position).await.map(drop),
+            false => self.transfers.change(position, adopt).await,
+        }
     }
 
     /// Whether the transfer's ordinary files can be read, but are in no safe place.
@@ -161,15 +187,6 @@ impl Custodian {
         let transfer = self.transfers.load_rechecked(transfer.position).await?;
         let (plan, held) = transfer.plan();
         Ok(plan.is_readable(held))
-    }
-
-    async fn begin_copy(&self, position: u64, seen: Custody) -> Result<(), TransferError> {
-        let begin = move |transfer: &Transfer| match transfer.plan().0 == seen.plan {
-            true => transfer.update(|record| record.plan.handle_custody()),
-            // The user has acted meanwhile.
-            false => Ok(()),
-        };
-        self.transfers.change(position, begin).await
     }
 
     /// Raises or withdraws the issue that a copy doesn't fit. It is raised once, so that it stays
@@ -192,16 +209,6 @@ impl Custodian {
             transfer.update(|record| record.plan.is_lack_of_room_reported = is_due)
         };
         self.transfers.change(position, note).await
-    }
-
-    async fn postpone(&self, position: u64) -> Result<(), TransferError> {
-        let at_ms = self.now_ms() + CUSTODY_RETRY_MS;
-        self.schedule(position, Some(at_ms)).await
-    }
-
-    async fn schedule(&self, position: u64, at_ms: Option<u64>) -> Result<(), TransferError> {
-        let write = move |store: &Store| store.set_transfer_review(position, at_ms);
-        self.transfers.group.store_deferred(write).await
     }
 
     fn now_ms(&self) -> u64 {

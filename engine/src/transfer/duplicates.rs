@@ -324,7 +324,7 @@ fn remove_leftover_chunks(transfer: &Transfer) -> Result<(), TransferError> {
 }
 
 /// Runs I/O outside the profile, where a dead share may never answer. Blocks.
-fn with_timeout<T: Send + 'static>(
+pub(super) fn with_timeout<T: Send + 'static>(
     work: impl FnOnce() -> io::Result<T> + Send + 'static,
 ) -> io::Result<T> {
     drive_call::run(|silence| silence >= DRIVE_TIMEOUT, work)

@@ -325,6 +325,7 @@ impl Transfer {
                 _ => Vec::new(),
             },
             is_own: held.is_own,
+            is_author_removed: live.is_author_removed(),
             failed_source: record.and_then(|record| record.failed_source.clone()),
             is_cancelled: live.is_cancelled || plan.is_withdrawn(),
             is_uploaded: plan.upload == UploadState::Done && !plan.awaits_phone(held),

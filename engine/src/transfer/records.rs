@@ -79,7 +79,17 @@ impl Record {
             Some(sealed) => storage.open(sealed),
             None => storage.record_file()?,
         };
-        Ok(json.and_then(|json| serde_json::from_slice(&json).ok()))
+        Ok(json.and_then(|json| Self::parse(&json)))
+    }
+
+    fn parse(json: &[u8]) -> Option<Self> {
+        let mut record: Self = serde_json::from_slice(json).ok()?;
+        // Release 0.4 stored a cancelled download as a plan without a goal.
+        if record.seed.is_none() && record.plan == Plan::default() {
+            let stored: serde_json::Value = serde_json::from_slice(json).ok()?;
+            record.plan.is_declined = stored["plan"]["is_declined"].is_null();
+        }
+        Some(record)
     }
 
     pub(super) fn seal(&self, storage: &Storage) -> Result<Vec<u8>, TransferError> {
@@ -180,5 +190,22 @@ impl Transfer {
     ) -> Result<T, TransferError> {
         let outcome = self.group.engine.actor().change_store_blocking(run);
         outcome.map_err(|error| TransferError::of_record(error.into()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn download_that_release_0_4_has_cancelled_stays_declined() {
+        let is_declined = |json: &[u8]| Record::parse(json).unwrap().plan.is_declined;
+        assert!(is_declined(
+            br#"{"plan":{"upload":"Done","wants_copy":false}}"#
+        ));
+        assert!(!is_declined(br#"{"plan":{"wants_copy":true}}"#));
+        assert!(!is_declined(
+            &serde_json::to_vec(&Record::default()).unwrap()
+        ));
     }
 }

@@ -200,8 +200,12 @@ impl Transfer {
         outcome
     }
 
-    /// Reads and verifies every chunk, because a source may have changed anywhere. This blocks.
+    /// Reads and verifies every chunk, because a source may have changed anywhere. An original
+    /// counts only if the user knows that it replaces the copy. This blocks.
     fn can_supply(&self) -> bool {
+        if !self.plan().1.is_kept() && !self.record().was_copy_dropped {
+            return false;
+        }
         let mut chunk = Vec::new();
         (0..self.offer.access.layout().chunks()).all(|index| {
             !self.group.closing.is_cancelled() && self.read_verified(index, &mut chunk).is_ok()

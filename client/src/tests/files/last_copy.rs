@@ -187,6 +187,20 @@ async fn uploads_of_a_removed_computer_can_be_saved_and_are_fetched_before_they_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn files_of_a_removed_computer_that_waited_for_their_folder_are_not_saved() {
+    let scene = Scene::new().await;
+    let (ben, folder) = (&scene.recipient, scene.downloads());
+    ben.json("set_auto_save", json!({ "folder": folder })).await;
+    fs::remove_dir(&folder).unwrap();
+    let position = scene.offer_bytes("planted", b"run me").await;
+    scene.sender.quit().await;
+    ben.remove_other_computer().await;
+    fs::create_dir(&folder).unwrap();
+    scene.let_days_pass(1).await;
+    assert!(ben.is_kept(position).await && names_in(&folder).is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn file_in_downloads_is_copied_into_the_profile_when_its_sender_is_removed() {
     let scene = Scene::new().await;
     let ben = &scene.recipient;
@@ -255,5 +269,25 @@ async fn sender_without_room_for_a_copy_says_so_and_fetches_its_upload_back_late
     fs::remove_file(ballast).unwrap();
     scene.let_days_pass(1).await;
     assert!(anna.kept_bytes(sent).await == bytes);
+    assert_eq!(anna.issues().await, []);
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test(flavor = "multi_thread")]
+async fn sender_is_told_and_gets_its_copy_also_while_its_upload_waits() {
+    let Some((disk, ballast)) = nearly_full_disk() else {
+        return;
+    };
+    let mut scene = Scene::new().await;
+    scene.relay.stop().await;
+    let anna = &scene.sender;
+    anna.keep_copies_on(&disk);
+    let sent = anna.send(&scene.file("video", LARGE).0).await.position;
+    settle().await;
+    let issue = ("noRoomForFiles.sent".to_owned(), Some(sent));
+    assert_eq!(anna.issues().await, [issue]);
+    fs::remove_file(ballast).unwrap();
+    scene.let_days_pass(1).await;
+    assert!(anna.is_kept(sent).await);
     assert_eq!(anna.issues().await, []);
 }

@@ -4,7 +4,7 @@
 //! declined, well before the relay deletes it. A file that the user has saved is left at that,
 //! unless it is in a place that doesn't last and no author stands behind it.
 
-use super::{Failure, Holdings, Plan};
+use super::{Failure, Holdings, Plan, UploadState};
 use crate::core::timing::{CUSTODY_DELAY_MS, CUSTODY_RETRY_MS};
 
 /// The disk space that a copy which nobody has asked for leaves free.
@@ -13,7 +13,10 @@ pub const RESERVED_BYTES: u64 = 1 << 30;
 /// The same for a copy that merely adds to those of other devices.
 const SPARE_COPY_RESERVED_BYTES: u64 = 8 << 30;
 
-/// What is known about a transfer that has no task.
+/// How soon an offer is fetched after the user has turned automatic downloads on again.
+const SETTING_RECHECK_MS: u64 = 24 * CUSTODY_RETRY_MS;
+
+/// What is known about a transfer that is not [busy](Plan::is_busy).
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Custody {
     pub(crate) plan: Plan,
@@ -58,14 +61,18 @@ impl Custody {
         let (plan, held) = (self.plan, self.held);
         let has_ended = self.is_cancelled || plan.is_withdrawn() || plan.is_declined;
         let has_had_files = held.is_own || plan.is_saved || plan.is_released;
-        // Release 0.4 ended a download when its author was removed.
-        let may_retry = plan.failure == Some(Failure::Removed) && !plan.is_unasked;
-        if held.is_kept() || has_ended || plan.is_paused {
+        let may_retry = match plan.failure {
+            None | Some(Failure::Destination) => true,
+            // Release 0.4 ended a download when its author was removed.
+            Some(failure) => failure == Failure::Removed && !plan.is_unasked,
+        };
+        let awaits_user = plan.is_paused || (plan.upload == UploadState::Pending && !may_retry);
+        if held.is_kept() || has_ended || awaits_user {
             Need::None
         } else if plan.has_files() && self.is_kept_once {
             Need::UnlessSafe
         } else if held.is_own && plan.has_source {
-            match plan.failure.is_some() && !plan.is_readable(held) {
+            match !may_retry && !plan.is_readable(held) {
                 // No device could supply it, but the source's drive may come back.
                 true => Need::Later(now_ms + CUSTODY_DELAY_MS),
                 false => Need::Copy,
@@ -75,7 +82,7 @@ impl Custody {
                 true => Need::UnlessSafe,
                 false => Need::None,
             }
-        } else if plan.failure.is_some() && !may_retry {
+        } else if !may_retry {
             Need::None
         } else {
             self.need_for_offer(now_ms)
@@ -87,7 +94,7 @@ impl Custody {
             (Fetching::AtOnce, _) => Need::Copy,
             // The download would start the timer.
             _ if self.has_timer => Need::None,
-            (Fetching::Never, _) => Need::Later(now_ms + CUSTODY_RETRY_MS),
+            (Fetching::Never, _) => Need::Later(now_ms + SETTING_RECHECK_MS),
             (Fetching::Late, 0) => Need::Copy,
             (Fetching::Late, delay_ms) => Need::Later(now_ms + delay_ms),
         }
@@ -133,7 +140,6 @@ impl Custody {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::transfer::UploadState;
 
     const DAY_MS: u64 = 86_400_000;
     const START_MS: u64 = 1_000 * DAY_MS;
@@ -203,6 +209,19 @@ mod tests {
         offer.plan.handle_custody();
         offer.plan.handle_failure(Failure::Removed);
         assert_eq!(offer.need(START_MS + 8 * DAY_MS), Need::None);
+    }
+
+    #[test]
+    fn files_whose_save_has_failed_are_fetched_although_an_earlier_one_was_cancelled() {
+        let (mut offer, held) = (offer(), offer().held);
+        offer.plan.handle_save(held, false).unwrap();
+        offer.plan.handle_cancel(held);
+        offer.plan.handle_save(held, false).unwrap();
+        offer.plan.handle_failure(Failure::Destination);
+        assert!(!offer.plan.is_busy(held));
+        assert_eq!(offer.need(START_MS + 8 * DAY_MS), Need::Copy);
+        offer.plan.handle_custody();
+        assert!(offer.plan.is_busy(held) && offer.plan.failure.is_some());
     }
 
     #[test]

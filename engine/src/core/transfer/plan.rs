@@ -110,11 +110,13 @@ impl Plan {
     pub(crate) fn next_task(&self, held: Holdings) -> Option<Task> {
         let may_receive = self.failure.is_none() && !self.is_readable(held);
         let may_read = matches!(self.failure, None | Some(Failure::Destination));
+        // A save that has failed must not let the files expire.
+        let may_rescue = self.is_unasked && may_read && !self.is_readable(held);
         if self.upload == UploadState::Withdrawing {
             Some(Task::Withdraw)
         } else if self.is_paused || self.awaits_phone(held) {
             None
-        } else if may_receive && self.wants_copy {
+        } else if self.wants_copy && (may_receive || may_rescue) {
             Some(Task::Fetch(held.chunks))
         } else if may_receive && self.wants_save && held.kept < held.listing_chunks {
             // Store the listing in the profile first, because a resumed save reads it from there.
@@ -157,6 +159,14 @@ impl Plan {
     #[must_use]
     pub(crate) const fn is_readable(&self, held: Holdings) -> bool {
         (self.has_files() && self.unreadable_chunk.is_none()) || held.is_kept()
+    }
+
+    /// Whether the outcome of a task is still to show if the profile needs a copy.
+    pub(crate) fn is_busy(&self, held: Holdings) -> bool {
+        match self.next_task(held) {
+            Some(Task::Upload) => self.wants_copy && !held.is_kept(),
+            task => task.is_some(),
+        }
     }
 
     const fn is_copyable(&self, held: Holdings) -> bool {
@@ -249,6 +259,7 @@ impl Plan {
             return Err(self.failure.unwrap_or(Failure::Cancelled));
         }
         (self.wants_save, self.is_paused, self.failure) = (true, false, None);
+        self.is_declined &= self.is_readable(held);
         if keeps_copy {
             self.handle_custody();
         }
@@ -267,8 +278,10 @@ impl Plan {
     }
 
     /// Starts a copy that nobody has asked for.
-    pub(crate) const fn handle_custody(&mut self) {
-        (self.wants_copy, self.is_unasked, self.failure) = (true, true, None);
+    pub(crate) fn handle_custody(&mut self) {
+        (self.wants_copy, self.is_unasked) = (true, true);
+        self.failure
+            .take_if(|failure| *failure != Failure::Destination);
     }
 
     /// Gives up a copy that doesn't fit, unless the user has asked for it meanwhile.

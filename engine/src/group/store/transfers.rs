@@ -5,6 +5,7 @@
 
 use rusqlite::{Connection, params};
 use sealpost_protocol::key::{MemberId, SigningPublic};
+use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::transfer::TransferId;
 
 use super::Store;
@@ -48,6 +49,14 @@ pub(crate) struct TransferState {
     pub(crate) partial_save: Option<(String, String)>,
     /// The label of the partial folder of the last completed save, which has removed that folder.
     pub(crate) finished_save: Option<String>,
+}
+
+/// A transfer about which to decide whether the profile needs a copy.
+pub(crate) struct DueReview {
+    pub(crate) position: u64,
+    pub(crate) author: MemberId,
+    /// Whether a relay may still have its upload.
+    pub(crate) is_recent: bool,
 }
 
 /// What reading an offer and its record has shown.
@@ -107,26 +116,47 @@ impl Store {
         self.connection.column(&sql, [])
     }
 
-    /// Returns the idle transfers that are due for review with their authors, newest first. A time
-    /// that is too far ahead was set by a wrong clock.
-    pub(crate) fn transfers_to_review(&self) -> Result<Vec<(u64, MemberId)>, StorageFault> {
-        let sql = "SELECT position, author FROM message WHERE position IN (
-                       SELECT position FROM transfer WHERE review_at_ms <= ?1 AND stage <> 'active'
-                       UNION ALL SELECT position FROM transfer WHERE review_at_ms > ?2
-                   ) ORDER BY position DESC";
-        let times = [self.time(), self.time() + 2 * CUSTODY_DELAY_MS].map(integer);
-        let read = |(position, author)| Ok((position, member(author)?));
-        self.connection.rows(sql, times, read)
+    /// Returns the transfers that are due for review, newest first. A time that is too far ahead
+    /// was set by a wrong clock. A new offer first gets its chance of an automatic download.
+    pub(crate) fn transfers_to_review(&self) -> Result<Vec<DueReview>, StorageFault> {
+        let sql = "SELECT position, author, message.stored_at_ms > ?3 AND passed_on_by IS NULL
+                   FROM transfer INDEXED BY transfer_review JOIN message USING (position)
+                   WHERE review_at_ms IS NOT NULL AND review_at_ms NOT BETWEEN ?1 AND ?2
+                       AND (own OR transfer.id IS NOT NULL)
+                   ORDER BY position DESC";
+        let now_ms = self.time();
+        let since_ms = now_ms.saturating_sub(TRANSFER_LIFE_MS_MAX);
+        let times = [now_ms + 1, now_ms + 2 * CUSTODY_DELAY_MS, since_ms].map(integer);
+        self.connection
+            .rows(sql, times, |(position, author, is_recent)| {
+                Ok(DueReview {
+                    position,
+                    author: member(author)?,
+                    is_recent,
+                })
+            })
     }
 
-    pub(crate) fn set_transfer_review(
+    pub(crate) fn postpone_review(&self, position: u64, at_ms: u64) -> Result<(), StorageFault> {
+        let sql = "UPDATE transfer SET review_at_ms = ?2 WHERE position = ?1";
+        self.connection.write(sql, [position, at_ms].map(integer))
+    }
+
+    /// Sets the time of the next review, unless the transfer has changed since it was postponed.
+    pub(crate) fn finish_review(
         &self,
         position: u64,
-        at_ms: Option<u64>,
+        postponed_ms: u64,
+        next_ms: Option<u64>,
     ) -> Result<(), StorageFault> {
-        let sql = "UPDATE transfer SET review_at_ms = ?2 WHERE position = ?1";
-        self.connection
-            .write(sql, params![integer(position), at_ms.map(integer)])
+        self.connection.write(
+            "UPDATE transfer SET review_at_ms = ?3 WHERE position = ?1 AND review_at_ms = ?2",
+            params![
+                integer(position),
+                integer(postponed_ms),
+                next_ms.map(integer)
+            ],
+        )
     }
 
     /// Makes the transfers of former members due for review.
