@@ -175,7 +175,7 @@ pub struct DirectionHead {
 pub struct Claimed {
     /// Whether this claim has made the mailbox.
     pub is_new: bool,
-    /// When the claim came that made it, in Unix milliseconds.
+    /// When the claim came that made it, in milliseconds of the relay's own time.
     pub created_ms: u64,
     /// When it expires if nothing more happens, in seconds of the relay's own time.
     pub expires_s: u64,

@@ -103,6 +103,10 @@ impl Evidence {
         } in self.deliveries
         {
             let list = match state {
+                // A restore has taken it away, whatever the member confirmed before.
+                DeliveryState::Failed(SendFailure::Lost) if members.contains(&member) => {
+                    &mut found.awaited
+                }
                 _ if self.holders.contains(&member) => &mut found.confirmed,
                 _ if !members.contains(&member) => &mut departed,
                 // An expired copy is resent when its recipient is next heard.

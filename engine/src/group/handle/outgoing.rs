@@ -80,6 +80,7 @@ fn unsent(store: &Store, device: &Device) -> Result<Unsent, StorageFault> {
             _ => {}
         }
     }
+    found.positions.extend(store.undecided_positions()?);
     let offers = store.resendable_offers()?.into_iter();
     found.histories += offers
         .filter(|of| device.holds_history_offer(of.counter))

@@ -107,6 +107,13 @@ impl Store {
         Ok(positions.len() as u64)
     }
 
+    /// The messages that wait for the decision whether a member gets them.
+    pub(crate) fn undecided_positions(&self) -> Result<Vec<u64>, StorageFault> {
+        let sql = "SELECT position FROM delivery INDEXED BY delivery_waiting
+                   WHERE state = 'waiting' AND failure = 'undecided'";
+        self.connection.column(sql, [])
+    }
+
     pub(super) fn own_message(
         &self,
         counter: u64,

@@ -69,7 +69,7 @@ impl Device {
     ) {
         match self.options().lifetime_s {
             lifetime_s if lifetime_s == before.lifetime_s => {}
-            Some(_) => self.peers.handle_timer(from, stamp_ms, now_ms),
+            Some(seconds) => self.peers.handle_timer(from, seconds, stamp_ms, now_ms),
             None => self.peers.handle_timer_off(),
         }
     }
@@ -84,9 +84,9 @@ impl Device {
                 _ if self.cx.step.changes_own_messages() => return,
                 None => self.peers.handle_timer_off(),
                 Some(seconds) => {
-                    for written in self
-                        .peers
-                        .take_untimed(&mut self.cx, setter, seconds, lookup)
+                    for (written, seconds) in
+                        self.peers
+                            .take_untimed(&mut self.cx, setter, seconds, lookup)
                     {
                         // A copy that a relay already has is corrected by the action.
                         if let (Some(id), cx) = (written.id, &mut self.cx) {

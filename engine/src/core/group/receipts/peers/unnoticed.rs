@@ -27,6 +27,10 @@ use crate::core::timing::RESENDS_AT_ONCE_MAX;
 /// If two times that should be equal are further apart, one of the clocks may be wrong.
 const CLOCKS_APART_MS_MAX: u64 = 60_000;
 
+/// A message that has left gets a timer only if it was this young when its author learned of that.
+/// Otherwise a timer that was set on an offline computer would delete weeks of conversation.
+const LEFT_AGE_MS_MAX: u64 = 3_600_000;
+
 /// The last moment at which a member had all of this device's messages and the same member list.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, prost::Message)]
 pub(in crate::core) struct Agreement {
@@ -76,6 +80,9 @@ pub(in crate::core) struct LateTimer {
     learned_ms: u64,
     #[prost(bool, tag = "5")]
     is_examined: bool,
+    /// The longest of the lifetimes that the member has set since.
+    #[prost(uint32, tag = "6")]
+    lifetime_s: u32,
 }
 
 impl Admission {
@@ -123,6 +130,9 @@ impl LateTimer {
     /// Whether the timer applies to a message, if that is known. Sending waits for no member, so a
     /// message that is still here gets the timer unless the timestamps say that it is older.
     fn verdict(&self, written: &Written) -> Option<bool> {
+        if !written.is_unsent && self.learned_ms.abs_diff(written.at_ms) > LEFT_AGE_MS_MAX {
+            return Some(false);
+        }
         let Some(witness) = self.witness else {
             return Some(written.is_unsent);
         };
@@ -218,6 +228,7 @@ impl Peers {
     pub(crate) fn handle_timer(
         &mut self,
         from: &SigningPublic,
+        lifetime_s: u32,
         stamp_ms: Option<u64>,
         now_ms: u64,
     ) {
@@ -229,10 +240,11 @@ impl Peers {
                 learned_ms: now_ms,
                 ..LateTimer::default()
             };
-            let timer = peer.late_timer.unwrap_or(new);
+            // A date must never serve a shorter lifetime than the one that was set then.
+            let timer = peer.late_timer.filter(|of| !of.is_examined).unwrap_or(new);
             peer.late_timer = (timer.first <= last).then_some(LateTimer {
                 last,
-                is_examined: false,
+                lifetime_s: lifetime_s.max(timer.lifetime_s),
                 ..timer
             });
         });
@@ -290,19 +302,21 @@ impl Peers {
         self.peers.get(member).is_some_and(Peer::has_unexamined)
     }
 
-    /// Returns the messages that should have had the lifetime that `setter` has set.
+    /// Returns the messages that should have had a timer of `setter`, each with its lifetime. That is
+    /// no shorter than the group's present `lifetime_s`.
     pub(crate) fn take_untimed(
         &mut self,
         cx: &mut Context,
         setter: &DeviceKeys,
         lifetime_s: u32,
         lookup: &impl Lookup,
-    ) -> Vec<Written> {
+    ) -> Vec<(Written, u32)> {
         let (mut untimed, member) = (Vec::new(), setter.signing.member_id());
         self.change(&setter.signing, |peer| {
             let Some(mut timer) = peer.late_timer.take_if(|of| !of.is_examined) else {
                 return;
             };
+            let lifetime_s = lifetime_s.max(timer.lifetime_s);
             let is_longer = |of: &Written| {
                 let own_s = Body::decode(&of.message.body).attributes.lifetime_s;
                 of.id.is_some() && own_s.is_none_or(|own_s| own_s > lifetime_s)
@@ -314,7 +328,7 @@ impl Peers {
                     .map(|of| of.filter(is_longer))
                 {
                     Ok(Some(written)) => match timer.verdict(&written) {
-                        Some(applies) => untimed.extend(applies.then_some(written)),
+                        Some(applies) => untimed.extend(applies.then_some((written, lifetime_s))),
                         None => is_open = true,
                     },
                     unread => is_open |= unread.is_err(),
@@ -411,4 +425,35 @@ fn is_for_everyone(written: &Written) -> bool {
         )
     };
     (written.id.is_some() || is_reaction()) && Addressing::of_body(body).is_none()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn timer_from_a_computer_that_was_offline_spares_what_left_long_before_it_arrived() {
+        let (set_ms, learned_ms) = (1_000_000, 500 * LEFT_AGE_MS_MAX);
+        let mut witness = Witness::new(set_ms, learned_ms);
+        witness.handle_sighting(Sighting {
+            stamp_ms: learned_ms,
+            after_ms: learned_ms,
+            before_ms: learned_ms,
+        });
+        let timer = LateTimer {
+            witness: Some(witness),
+            learned_ms,
+            ..LateTimer::default()
+        };
+        let verdict = |at_ms, is_unsent| {
+            timer.verdict(&Written {
+                at_ms,
+                is_unsent,
+                ..Written::action(Vec::new())
+            })
+        };
+        assert_eq!(verdict(learned_ms / 2, false), Some(false));
+        assert_eq!(verdict(learned_ms / 2, true), Some(true));
+        assert_eq!(verdict(learned_ms - 1_000, false), Some(true));
+    }
 }
