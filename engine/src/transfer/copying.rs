@@ -9,7 +9,7 @@ use super::TransferError;
 use super::handle::Transfer;
 use super::parallel::for_each_index;
 use super::storage::Reserve;
-use crate::core::transfer::{Failure, Fault, RESERVED_BYTES};
+use crate::core::transfer::{Failure, Fault, Plan, RESERVED_BYTES};
 use crate::os::mutex::lock;
 
 /// Each batch of chunks is synced. The first is small, so that an upload can begin at once.
@@ -45,8 +45,15 @@ impl Transfer {
         let is_wanted = plan.wants_unasked_copy() && !held.is_kept();
         self.live().is_copying = is_wanted;
         let copy = async {
-            if is_wanted && self.copy_chunks().await == Err(TransferError::DiskFull) {
-                self.give_up_copy().await;
+            match is_wanted {
+                true if self.copy_chunks().await == Err(TransferError::DiskFull) => {
+                    self.give_up_copy().await;
+                }
+                // The upload may wait for days. Storing the record has the issue reviewed now.
+                true if plan.is_lack_of_room_reported && self.plan().1.is_kept() => {
+                    self.change_beside_upload(|_| {}).await;
+                }
+                _ => {}
             }
             self.live().is_copying = false;
             self.chunk_stored.notify_waiters();
@@ -72,10 +79,20 @@ impl Transfer {
 
     /// Ends a copy that nobody has asked for.
     pub(super) async fn give_up_copy(self: &Arc<Self>) {
+        let now_ms = self.group.engine.now_ms();
+        self.change_beside_upload(move |plan| plan.handle_no_room(now_ms))
+            .await;
+    }
+
+    /// Changes the plan without stopping the job. On a full disk, the job's next write stores it.
+    async fn change_beside_upload(
+        self: &Arc<Self>,
+        change: impl FnOnce(&mut Plan) + Send + 'static,
+    ) {
         self.on_disk(|transfer| {
             let _updating = lock(&transfer.updating);
             let mut record = transfer.record();
-            record.plan.handle_no_room(transfer.group.engine.now_ms());
+            change(&mut record.plan);
             if transfer
                 .update(|stored| stored.clone_from(&record))
                 .is_err()
