@@ -100,8 +100,8 @@ pub(crate) async fn run_scripted(disks: &Path) {
         (0, Step::SwitchPower),
         (1, Step::SwitchReceipts),
         (0, Step::WriteBehindNewcomer),
-        (1, Step::Restore),
         (2, Step::ClearWhileQueued),
+        (1, Step::Restore),
         (1, Step::Send(Send::PHOTO)),
         (2, Step::Free),
     ] {

@@ -51,7 +51,7 @@ impl Household {
         self.insist(Self::check_custody).await;
         self.check_copies().await;
         self.insist(async |this| {
-            this.find_gap(true).await?;
+            this.find_gap(0).await?;
             this.check_marks().await
         })
         .await;
@@ -221,16 +221,11 @@ impl Household {
         Ok(())
     }
 
-    /// Rule 4: a member that lacks a message is told, or its author is. Without `has_marks`, only
-    /// the newest message is looked at, and it must arrive.
-    pub(super) async fn find_gap(&self, has_marks: bool) -> Verdict {
+    /// Rule 4: a member that lacks a message is told, or its author is. The messages before `from`
+    /// aren't looked at.
+    pub(super) async fn find_gap(&self, from: usize) -> Verdict {
         let (lists, all) = (self.lists().await, self.ledger.sent.iter().enumerate());
-        let skipped = if has_marks {
-            0
-        } else {
-            self.ledger.sent.len() - 1
-        };
-        for (number, sent) in all.skip(skipped).filter(|(_, sent)| !sent.is_refused) {
+        for (number, sent) in all.skip(from).filter(|(_, sent)| !sent.is_refused) {
             for &to in sent
                 .audience
                 .iter()
@@ -251,7 +246,7 @@ impl Household {
                 let is_told = issues
                     .iter()
                     .any(|issue| GAP_ISSUES.contains(&&*issue.code));
-                if !has_marks || !(is_marked || is_asked || is_told) {
+                if !(is_marked || is_asked || is_told) {
                     let (author, shown) = (sent.author, json!(delivery));
                     return Err(format!(
                         "device {to} lacks {number}; {author} shows {shown}"

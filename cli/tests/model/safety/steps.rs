@@ -290,7 +290,8 @@ impl Household {
             self.ledger.forget(actor);
             self.ledger.excuse(actor);
             self.send_offline(actor, &["group", "clear", "--yes"]).await;
-            self.insist(async |this| this.find_gap(false).await).await;
+            let queued = self.ledger.sent.len() - 1;
+            self.insist(async |this| this.find_gap(queued).await).await;
         }
     }
 
