@@ -155,6 +155,7 @@ impl Client {
         args: StartPhonePairing,
         servers: Servers,
     ) -> Result<(), Error> {
+        self.phones.forget_finished_pairing().await;
         let shown = self.phones.shown_route();
         let default = self.phones.default_route(&args, &servers);
         let route = args.route.or_else(|| shown.clone()).unwrap_or(default);

@@ -375,6 +375,13 @@ impl Phones {
         }
     }
 
+    /// Notes the end of a pairing now, because the event for it may still be on its way.
+    pub(crate) async fn forget_finished_pairing(&self) {
+        if let Ok((links, _)) = self.pairing() {
+            self.follow_pairing(&links).await;
+        }
+    }
+
     /// Takes note of how far the pairing has come, after its link has moved.
     pub(crate) async fn follow_pairing(&self, links: &Links) {
         let Some(link) = self.state().pairing.as_ref().map(|one| one.link.clone()) else {
