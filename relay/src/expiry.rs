@@ -1,12 +1,10 @@
 //! [`RelayClock`], from which everything that expires or is rate-limited takes its time.
 //!
-//! [`timeline`] has the rule. This module reads the machine's clocks for it, and keeps its state in
+//! [`Timeline`] has the rule. This module reads the machine's clocks for it, and keeps its state in
 //! the one row of the table `timeline`.
 //!
 //! Requests compare stamps with [`RelayClock::now_ms`]. Only the tasks that delete also count
 //! [`RelayClock::gaps_within`], so whatever a gap has aged can be fetched until it is deleted.
-
-mod timeline;
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -15,10 +13,10 @@ use async_trait::async_trait;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::{sleep, timeout};
 
-use self::timeline::{Reading, SAVE_INTERVAL_MS, Timeline};
 use crate::os::clock::Clock;
 use crate::os::lock;
 use crate::store::sql::{Result, Sql, SqlError, values};
+use crate::store::timeline::{Reading, SAVE_INTERVAL_MS, Timeline, read};
 
 /// The shortest time between two saves, however often the wall clock steps.
 const SAVE_PAUSE: Duration = Duration::from_secs(1);
@@ -168,15 +166,4 @@ impl RelayClock {
         }
         then(&mut timeline)
     }
-}
-
-/// Returns a store's relay time as it was last saved, or `wall_ms` if it has none yet.
-pub(crate) fn stored_now_ms(sql: &dyn Sql, wall_ms: u64) -> Result<u64> {
-    Ok(read(sql)?.map_or(wall_ms, |timeline| timeline.now_ms()))
-}
-
-fn read(sql: &dyn Sql) -> Result<Option<Timeline>> {
-    let state: Option<Vec<u8>> = sql.value("SELECT state FROM timeline", &[])?;
-    let timeline = state.map(|state| serde_json::from_slice(&state));
-    timeline.transpose().map_err(|_| SqlError::Damaged)
 }

@@ -38,6 +38,7 @@ pub(crate) mod shares;
 mod spool;
 pub(crate) mod sql;
 mod sqlite;
+pub(crate) mod timeline;
 mod wal;
 #[cfg(test)]
 mod wormhole_histories;

@@ -11,7 +11,7 @@ use sealpost_protocol::name;
 use super::access_table::{self, AccessError, Group, Quota, REFRESH_INTERVAL, TokenUsage};
 use super::private_marker::PrivateMarker;
 use super::schema::{self, StoreOpenError};
-use crate::expiry;
+use super::timeline;
 use crate::store::sql::{Sql, values};
 
 /// Work on the access tables.
@@ -212,7 +212,7 @@ impl Operator {
     /// See the type.
     pub fn unregistered_keys(&self, now_ms: u64) -> Result<Vec<NoisePublic>, AccessError> {
         let keys = self.read(|sql| {
-            let now_ms = expiry::stored_now_ms(sql, now_ms)?;
+            let now_ms = timeline::stored_now_ms(sql, now_ms)?;
             Ok(access_table::read_unregistered(sql, now_ms)?)
         })?;
         Ok(keys.into_iter().collect())

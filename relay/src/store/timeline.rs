@@ -1,5 +1,5 @@
 //! The rule by which a relay tells how old things are, whatever its wall clock does
-//! (`docs/relay/clock.md`). This module reads no clock and does no I/O.
+//! (`docs/relay/clock.md`). The rule reads no clock and does no I/O.
 //!
 //! Everything that expires is stamped in *relay time*, which starts as Unix time and follows the
 //! uptime. Whatever else moves the wall clock forward is time asleep, time off or an error, and
@@ -12,6 +12,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::sql::{Result, Sql, SqlError};
 use crate::os::clock::Uptime;
 
 const DAY_MS: u64 = 86_400_000;
@@ -26,7 +27,7 @@ const GRACE_MS: u64 = DAY_MS;
 const STEP_MS_MIN: u64 = 1_000;
 
 /// How often a running relay saves its timeline.
-pub(super) const SAVE_INTERVAL_MS: u64 = 300_000;
+pub(crate) const SAVE_INTERVAL_MS: u64 = 300_000;
 
 /// The part of a gap that counts at once, to separate the stamps before it from those after it.
 /// Blobs expire in whole seconds.
@@ -40,14 +41,14 @@ const START_MS_MAX: u64 = 3_800_000_000_000;
 
 /// What a machine's clocks show.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Reading {
-    pub(super) wall_ms: u64,
-    pub(super) uptime: Uptime,
+pub(crate) struct Reading {
+    pub(crate) wall_ms: u64,
+    pub(crate) uptime: Uptime,
 }
 
 /// A relay's time and the gaps in it. It is stored as JSON, so its field names must stay.
 #[derive(Clone, Debug, Deserialize, Eq, PartialEq, Serialize)]
-pub(super) struct Timeline {
+pub(crate) struct Timeline {
     now_ms: u64,
     /// What the wall clock shows at `now_ms`.
     wall_ms: u64,
@@ -56,7 +57,7 @@ pub(super) struct Timeline {
     /// How far the wall clock has gone back. The step that corrects this is no time.
     behind_ms: u64,
     /// Whether things may have been stamped since this state was saved.
-    pub(super) is_running: bool,
+    pub(crate) is_running: bool,
     gaps: Vec<Gap>,
 }
 
@@ -71,7 +72,7 @@ struct Gap {
 
 impl Timeline {
     /// Starts at a Unix time, from which the first reading is a step.
-    pub(super) fn starting_at(wall_ms: u64) -> Self {
+    pub(crate) fn starting_at(wall_ms: u64) -> Self {
         Self {
             now_ms: wall_ms.min(START_MS_MAX),
             wall_ms,
@@ -83,7 +84,7 @@ impl Timeline {
     }
 
     /// Moves on to `reading`, and returns whether the wall clock has stepped.
-    pub(super) fn advance(&mut self, Reading { wall_ms, uptime }: Reading) -> bool {
+    pub(crate) fn advance(&mut self, Reading { wall_ms, uptime }: Reading) -> bool {
         let before = self.uptime.replace((uptime.origin, uptime.ms));
         let before = before.filter(|(origin, _)| *origin == uptime.origin);
         let elapsed_ms = before.and_then(|(_, ms)| uptime.ms.checked_sub(ms));
@@ -104,19 +105,19 @@ impl Timeline {
 
     /// Takes in what another relay of the cluster has saved since this one last did. That relay
     /// was running, so a gap that it didn't see is an error of this one's clock.
-    pub(super) fn merge(&mut self, other: &Self) {
+    pub(crate) fn merge(&mut self, other: &Self) {
         self.now_ms = self.now_ms.max(other.now_ms);
         let is_shared = |gap: &Gap| other.gaps.iter().any(|one| one.at_ms == gap.at_ms);
         self.gaps.retain(is_shared);
     }
 
-    pub(super) const fn now_ms(&self) -> u64 {
+    pub(crate) const fn now_ms(&self) -> u64 {
         self.now_ms
     }
 
     /// Returns how much of a life of `life_ms` gaps have taken. Something has expired if relay time
     /// plus this has reached its stamp plus `life_ms`.
-    pub(super) fn gaps_within(&self, life_ms: u64) -> u64 {
+    pub(crate) fn gaps_within(&self, life_ms: u64) -> u64 {
         let counted = self.gaps.iter().rev().filter(|gap| gap.grace_ms == 0);
         counted.fold(0, |taken_ms, gap| {
             let left_ms = life_ms.saturating_sub(self.now_ms.saturating_sub(gap.at_ms));
@@ -125,7 +126,7 @@ impl Timeline {
     }
 
     /// Converts the end of a life of `life_ms` from relay time to the wall clock's.
-    pub(super) fn on_wall(&self, expiry_ms: u64, life_ms: u64) -> u64 {
+    pub(crate) fn on_wall(&self, expiry_ms: u64, life_ms: u64) -> u64 {
         let stamp_ms = expiry_ms.saturating_sub(life_ms);
         let since = self.gaps.iter().filter(|gap| gap.at_ms >= stamp_ms);
         let aged_ms = since.fold(self.now_ms, |sum, gap| sum.saturating_add(gap.length_ms));
@@ -173,6 +174,17 @@ impl Timeline {
             grace_ms: GRACE_MS,
         });
     }
+}
+
+/// Returns a store's relay time as it was last saved, or `wall_ms` if it has none yet.
+pub(super) fn stored_now_ms(sql: &dyn Sql, wall_ms: u64) -> Result<u64> {
+    Ok(read(sql)?.map_or(wall_ms, |timeline| timeline.now_ms()))
+}
+
+pub(crate) fn read(sql: &dyn Sql) -> Result<Option<Timeline>> {
+    let state: Option<Vec<u8>> = sql.value("SELECT state FROM timeline", &[])?;
+    let timeline = state.map(|state| serde_json::from_slice(&state));
+    timeline.transpose().map_err(|_| SqlError::Damaged)
 }
 
 #[cfg(test)]
