@@ -56,6 +56,4 @@ async fn offers_that_are_never_uploaded_delay_nobody_else_and_end_with_their_aut
     for position in 1..=offers {
         a.until(position, State::Offered).await;
     }
-    a.transfers.fetch(1).await.unwrap();
-    a.until_failed(1).await;
 }

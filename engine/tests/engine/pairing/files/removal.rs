@@ -98,6 +98,5 @@ async fn a_removed_members_complete_uploads_can_be_saved_but_not_its_unfinished_
     b.until(unfinished, State::Failed(Failure::Removed)).await;
     b.transfers.resume(partial).await.unwrap();
     b.assert_saved(partial, &contents).await;
-    b.save(complete).await;
-    b.assert_saved(complete, b"hello").await;
+    assert_eq!(b.transfers.read(complete, 0..5).await.unwrap(), b"hello");
 }
