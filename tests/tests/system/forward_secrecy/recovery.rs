@@ -41,7 +41,16 @@ fn assert_recovered(scene: &Scene) -> Result<()> {
         received.retain(|text| expected.contains(&text.as_str()));
         assert_eq!(received, expected);
     }
-    scene.assert_no_issues()?;
+    // Ben has lost what he got while the prekeys rotated, and nothing else is reported.
+    for (device, expected) in scene
+        .devices
+        .iter()
+        .zip(["memberRestored", "storeRestored"])
+    {
+        let issues = device.run_well(&["issues"])?;
+        let codes = Vec::from_iter(issues.iter().map(|issue| &issue["issue"]));
+        assert_eq!(codes, [expected]);
+    }
     scene.assert_all_wrapped()
 }
 
