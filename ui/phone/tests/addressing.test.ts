@@ -164,6 +164,7 @@ it("sends a reply to the participants whatever is chosen, and doesn't repeat a r
   await type(talk, "answer");
   await isHeldBack(talk, "answer", "You can’t reply");
   await talk.act("secret", "reply");
+  await scene.sees("to", "To Desk and Study");
   await scene.reload();
   await scene.sees("to", "To Desk and Study");
   expect(await page.getByTestId("to").evaluate(({ tagName }) => tagName)).toBe("P");
