@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::TransferError;
 use super::handle::Transfer;
 use super::parallel::for_each_index;
+use super::records::Durability;
 use super::storage::Reserve;
 use crate::core::transfer::{Failure, Fault, Plan, RESERVED_BYTES};
 use crate::os::mutex::lock;
@@ -63,18 +64,8 @@ impl Transfer {
 
     /// Waits until the copy has chunk `index`, or has stopped.
     pub(super) async fn until_copied(&self, index: u32) {
-        loop {
-            // Created before the check, so that it can't miss a chunk that is stored in between.
-            let stored = self.chunk_stored.notified();
-            let is_pending = {
-                let live = self.live();
-                live.is_copying && index >= live.held.kept
-            };
-            if !is_pending {
-                return;
-            }
-            stored.await;
-        }
+        self.wait_for_chunks(|live| live.is_copying && index >= live.held.kept)
+            .await;
     }
 
     /// Ends a copy that nobody has asked for.
@@ -93,12 +84,7 @@ impl Transfer {
             let _updating = lock(&transfer.updating);
             let mut record = transfer.record();
             change(&mut record.plan);
-            if transfer
-                .update(|stored| stored.clone_from(&record))
-                .is_err()
-            {
-                transfer.cache_record(record);
-            }
+            transfer.store_or_cache(Durability::Synced, record);
         })
         .await;
     }

@@ -392,6 +392,18 @@ impl Transfer {
         }
     }
 
+    /// Waits for further chunks from the phone or the source, for as long as `is_pending`.
+    pub(super) async fn wait_for_chunks(&self, is_pending: impl Fn(&Live) -> bool) {
+        loop {
+            // Created before the check, so that it can't miss a chunk that is stored in between.
+            let stored = self.chunk_stored.notified();
+            if !is_pending(&self.live()) {
+                return;
+            }
+            stored.await;
+        }
+    }
+
     /// Spawns blocking disk I/O, and tracks it so that [`Self::stop`] waits for it.
     pub(super) fn spawn<T: Send + 'static>(
         self: &Arc<Self>,
@@ -445,6 +457,15 @@ impl Transfer {
         self.store_record(&record, durability)?;
         self.replace_record(record, false);
         Ok(())
+    }
+
+    /// Stores `record`. If that fails, as on a full disk, it stays in memory for the next write.
+    pub(super) fn store_or_cache(&self, durability: Durability, mut record: Record) {
+        let stored = self.update_with(durability, |stored| stored.clone_from(&record));
+        if stored.is_err() {
+            record.destination = record.destination.filter(|_| record.plan.wants_save);
+            self.cache_record(record);
+        }
     }
 
     /// Replaces the record in memory, without storing it, and notifies the listeners.

@@ -239,11 +239,7 @@ impl Transfer {
             Ok(()) if may_defer => Durability::Deferred,
             _ => Durability::Synced,
         };
-        let stored = self.update_with(durability, |stored| stored.clone_from(&record));
-        if stored.is_err() {
-            record.destination = record.destination.filter(|_| record.plan.wants_save);
-            self.cache_record(record);
-        }
+        self.store_or_cache(durability, record);
     }
 
     fn progress(&self) -> [u32; 3] {

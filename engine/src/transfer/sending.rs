@@ -14,6 +14,7 @@ use sealpost_protocol::transfer::{EntrySet, FileOffer, Thumbnail, TransferAccess
 use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout};
 
+use super::handle::Live;
 use super::parallel::for_each_index;
 use super::reading::Sealing;
 use super::records::Record;
@@ -156,23 +157,15 @@ impl Transfers {
         sealed: Vec<u8>,
     ) -> Result<u32, TransferError> {
         let transfer = self.load(position).await?;
-        let expected = || {
-            let (plan, held) = transfer.plan();
-            plan.awaits_phone(held).then_some(held.kept)
+        let expected = |live: &Live| {
+            live.plan()
+                .awaits_phone(live.held)
+                .then_some(live.held.kept)
         };
         let is_early = |next: u32| (1..=EARLY_CHUNKS_MAX).contains(&index.saturating_sub(next));
-        let turn = async {
-            loop {
-                // Created before the check, so that it can't miss a chunk that is stored in between.
-                let stored = transfer.chunk_stored.notified();
-                if !expected().is_some_and(is_early) {
-                    break;
-                }
-                stored.await;
-            }
-        };
+        let turn = transfer.wait_for_chunks(|live| expected(live).is_some_and(is_early));
         let _ = timeout(EARLY_CHUNK_TIMEOUT, turn).await;
-        let is_next = || expected() == Some(index);
+        let is_next = || expected(&transfer.live()) == Some(index);
         if is_next()
             && let _stopped = transfer.stop().await?
             && is_next()
