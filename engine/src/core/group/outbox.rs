@@ -37,7 +37,8 @@ mod undelivered;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
+use sealpost_protocol::body::Body;
+use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 use sealpost_protocol::message_id::MessageId;
 
@@ -47,6 +48,7 @@ pub(in crate::core) use self::pushing::Ready;
 use self::queue::Queue;
 pub(in crate::core) use self::routing::{Recipient, Relay, Stage, Topology};
 pub(in crate::core) use self::undelivered::Unconfirmed;
+use super::conversation::{Resendable, Written};
 use super::inbox;
 use super::issue::{DeliveryIssue, SendFailure};
 use super::message::{CopyOutcome, DeliveryState};
@@ -177,11 +179,8 @@ impl Outbox {
         lookup: &impl Lookup,
         step: &mut Step,
     ) {
-        let is_sent = |queue: &Queue, sequence| {
-            queue.copies.covers(queue.marked(), sequence) || queue.is_pushing(sequence)
-        };
         if let Some(&sequence) = self.sequences.get(&id)
-            && self.copies_of(&[id], is_sent).is_empty()
+            && !self.is_sent(id)
             && let Ok(Some(body)) = lookup.outbox_body(sequence)
             && let Some(body) = rewrite(&body)
         {
@@ -189,6 +188,45 @@ impl Outbox {
             step.changes
                 .push(Change::OutboxBodyReplaced(sequence, OutboxBody(body)));
         }
+    }
+
+    /// Returns the queued messages that `author` has deleted from its own history, by their counters.
+    pub(super) fn deleted(
+        &self,
+        author: &MemberId,
+        lookup: &impl Lookup,
+    ) -> BTreeMap<u64, Written> {
+        let deleted = self.messages.iter().filter_map(|(sequence, queued)| {
+            let OutboxKind::Sync { sent_at_ms } = queued.kind else {
+                return None;
+            };
+            let body = lookup.outbox_body(*sequence).ok()??;
+            let decoded = Body::decode(&body);
+            let (id, counter) = (decoded.id?, decoded.attributes.serial?.counter);
+            let written = Written {
+                message: Resendable {
+                    position: None,
+                    body,
+                },
+                id: Some(queued.id),
+                at_ms: sent_at_ms,
+                is_in_audience: false,
+                is_unsent: !self.is_sent(queued.id),
+            };
+            lookup
+                .is_deleted(author, &id)
+                .ok()?
+                .then_some((counter, written))
+        });
+        deleted.collect()
+    }
+
+    /// Whether a relay is known to have a copy that is still queued, or may be getting one.
+    fn is_sent(&self, id: MessageId) -> bool {
+        let is_sent = |queue: &Queue, sequence| {
+            queue.copies.covers(queue.marked(), sequence) || queue.is_pushing(sequence)
+        };
+        !self.copies_of(&[id], is_sent).is_empty()
     }
 
     /// Removes a copy as failed, and raises `SendFailed` once per message and reason. A kept copy

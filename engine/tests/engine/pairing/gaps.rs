@@ -336,6 +336,24 @@ async fn offline_text_gets_the_timer_that_was_set_before_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn queued_text_gets_the_timer_although_its_author_has_cleared_it() {
+    let (scene, a, b) = Scene::paired().await;
+    b.engine.close().await;
+    scene.b_writes_offline("before").await;
+    a.engine.set_timer(Some(3_600)).await.unwrap();
+    until_quiet(&[&a.engine]).await;
+    scene.pass(MINUTE_MS);
+    scene.b_writes_offline("after").await;
+    let clear = async |b: &Engine| b.clear_history().await.unwrap();
+    scene.b_offline(clear).await;
+    let _b = scene.start(1).await;
+    until_texts(&a, &["before", "after"]).await;
+    assert!(details(&a, 2).await.expires_at_ms.is_some());
+    scene.pass(61 * MINUTE_MS);
+    until_texts(&a, &["before"]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn text_that_left_before_its_author_read_of_the_timer_gets_it_afterwards() {
     let (scene, a, b) = Scene::paired().await;
     b.engine.close().await;

@@ -321,12 +321,11 @@ impl Peers {
                 let own_s = Body::decode(&of.message.body).attributes.lifetime_s;
                 of.id.is_some() && own_s.is_none_or(|own_s| own_s > lifetime_s)
             };
-            let mut is_open = false;
+            let (mut deleted, mut is_open) = (cx.outbox.deleted(&cx.me().id, lookup), false);
             for counter in timer.first..=timer.last {
-                match lookup
-                    .written(counter, &member)
-                    .map(|of| of.filter(is_longer))
-                {
+                let (written, deleted) =
+                    (lookup.written(counter, &member), deleted.remove(&counter));
+                match written.map(|of| of.or(deleted).filter(is_longer)) {
                     Ok(Some(written)) => match timer.verdict(&written) {
                         Some(applies) => untimed.extend(applies.then_some((written, lifetime_s))),
                         None => is_open = true,
