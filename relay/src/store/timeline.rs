@@ -107,6 +107,11 @@ impl Timeline {
     /// was running, so a gap that it didn't see is an error of this one's clock.
     pub(crate) fn merge(&mut self, other: &Self) {
         self.now_ms = self.now_ms.max(other.now_ms);
+        // A clock that is ahead has added its lead at its start, and must not add it at the next.
+        let lead_ms = other.wall_ms.saturating_sub(self.wall_ms);
+        if lead_ms <= STEP_MS_MAX {
+            self.behind_ms = self.behind_ms.max(lead_ms);
+        }
         let is_shared = |gap: &Gap| other.gaps.iter().any(|one| one.at_ms == gap.at_ms);
         self.gaps.retain(is_shared);
     }

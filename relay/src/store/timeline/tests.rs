@@ -153,6 +153,19 @@ fn gap_counts_in_a_cluster_only_if_the_other_relays_saw_it() {
 }
 
 #[test]
+fn clock_that_is_hours_ahead_in_a_cluster_adds_its_lead_only_once() {
+    let mut right = Machine::new();
+    for _ in 0..40 {
+        let mut ahead = right.clone();
+        ahead.reboot(23 * HOUR_MS, 0);
+        right.run(SAVE_INTERVAL_MS);
+        right.timeline.merge(&ahead.timeline);
+    }
+    let error_ms = right.timeline.now_ms() - right.true_ms;
+    assert!(error_ms <= 23 * HOUR_MS, "{error_ms}");
+}
+
+#[test]
 fn stored_form_is_stable() {
     let mut machine = Machine::new();
     machine.reboot(2 * DAY_MS, 0);
