@@ -187,6 +187,10 @@ impl Household {
             .collect()
     }
 
+    fn has_relay_with_room(&self) -> bool {
+        self.relays.iter().any(|it| it.is_up && !it.is_full)
+    }
+
     fn advance(&self, step_ms: u64) {
         self.clock.advance(step_ms);
         for computer in &self.computers {

@@ -37,7 +37,7 @@ impl Household {
     fn has_route(&self, actor: usize, number: usize) -> bool {
         let file = self.ledger.sent[number].file.as_ref().unwrap();
         let is_supplier = |one: usize| one != actor && self.computers[one].is_running();
-        file.holders().any(is_supplier) && self.relays.iter().any(|it| it.is_up && !it.is_full)
+        file.holders().any(is_supplier) && self.has_relay_with_room()
     }
 
     /// Picks a file that the actor lacks, and to which it has a route. Returns its position too.

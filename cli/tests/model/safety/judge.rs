@@ -10,7 +10,7 @@
 use std::collections::BTreeMap;
 
 use sealpost_client::timeline::Content;
-use sealpost_client::view::{DeliveryState, MessageView, TransferView};
+use sealpost_client::view::{DeliveryState, MessageView, TransferState, TransferView};
 use serde_json::json;
 
 use super::ledger::Ledger;
@@ -94,6 +94,22 @@ impl Household {
             verdict
                 .then_some(())
                 .ok_or(format!("only its original has message {number}"))
+        })
+        .await;
+    }
+
+    /// Rule 2: an upload doesn't wait while any relay has room.
+    pub(super) async fn check_upload(&mut self, number: usize) {
+        if !self.has_relay_with_room() {
+            return;
+        }
+        let author = self.ledger.sent[number].author;
+        self.insist(async |this| {
+            let message = this.computers[author].messages().await.remove(&number);
+            let transfer = transfer_of(message.as_ref().unwrap()).unwrap();
+            (transfer.state == TransferState::Done)
+                .then_some(())
+                .ok_or(format!("{number} isn't uploaded: {}", json!(transfer)))
         })
         .await;
     }

@@ -232,6 +232,9 @@ impl Household {
         if what.bytes.is_some() && exit_code == 0 {
             self.check_sent_file(marker.message).await;
         }
+        if what.bytes.is_some() && !self.ledger.sent[marker.message].is_refused {
+            self.check_upload(marker.message).await;
+        }
     }
 
     fn send_on_full_disk(&mut self, actor: usize) {
@@ -280,6 +283,10 @@ impl Household {
         self.admit(actor).await;
         self.pass(DAY_MS).await;
         self.send_offline(writer, &[]).await;
+        if self.running() == self.members() {
+            let written = self.ledger.sent.len() - 1;
+            self.insist(async |this| this.find_gap(written).await).await;
+        }
     }
 
     /// Clearing deletes the marks and the means to resend, so the earlier messages are excused.
