@@ -1547,10 +1547,10 @@ error-relay-files-full = The relay has no room for the files.
             [yes] It is full of files for { $room_held_for }.
            *[no] Its space for files, or this group's share of it, is used up.
         }
-    .action = Wait until the others have downloaded earlier files, or ask its operator for more space; { then-retry }.
+    .action = Don't send them again: they stay queued. Wait until the others have downloaded earlier files, or ask its operator for more space; { then-retry }.
 error-relay-files-not-registered = The relay doesn't take files from this device.
     .why = It is private, and this device isn't registered there.
-    .action = Enter an access token with `sealpost group token`, { then-retry }.
+    .action = Don't send them again: they stay queued. Enter an access token with `sealpost group token`, { then-retry }.
 error-transfer-unfinished = Transfer { $position } is not finished: { $progress }.
     .why = { transfer-wait }.
     .action = { transfer-continue }

@@ -252,10 +252,12 @@ async fn upload_that_finds_the_relay_full_names_whom_its_files_wait_for() {
     assert!(scene.upload("laptop", "first", "30"));
     let path = scene.path("first");
     let sent = scene.run("laptop", &["send", "--file", path.to_str().unwrap()]);
+    assert_eq!(sent.status.code(), Some(10));
     let errors = String::from_utf8(sent.stderr).unwrap();
     for words in [
         "is waiting. The relay is full of files for desk.",
         "It is full of files for desk.",
+        "Don't send them again",
     ] {
         assert!(errors.contains(words), "{errors}");
     }

@@ -9,7 +9,7 @@ use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
 use tokio::time::timeout;
 
-use super::follow::{Limit, follow};
+use super::follow::{Limit, follow, is_running};
 use crate::arguments::{Send, is_stream};
 use crate::command::backup::cancelled;
 use crate::command::send::{
@@ -74,10 +74,9 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         note_missing_copy(&group, sent.position).await;
         return note_held(args.wait, cli.output);
     }
-    let is_done = |transfer: &TransferView| transfer.state == TransferState::Done;
-    let followed = follow(&group, sent.position, &mut limit, is_done).await;
+    let uploaded = wait_for_upload(&group, sent.position, &mut limit).await;
     note_missing_copy(&group, sent.position).await;
-    followed?;
+    uploaded?;
     if stays_here(&group, args, &outbox, is_for_own_phones) {
         return Ok(());
     }
@@ -91,6 +90,26 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         }
         None => Ok(()),
     }
+}
+
+/// Whatever holds it up, an upload that goes on by itself counts as a timeout. After any other exit
+/// status, a script would send the files again.
+async fn wait_for_upload(
+    group: &OpenGroup<'_>,
+    position: u64,
+    limit: &mut Limit,
+) -> Result<(), Failure> {
+    let is_done = |transfer: &TransferView| transfer.state == TransferState::Done;
+    let Err(mut failure) = follow(group, position, limit, is_done).await else {
+        return Ok(());
+    };
+    if failure.exit != Exit::Interrupted
+        && let Ok(transfer) = group.api.file_status(group.at(position)).await
+        && (is_running(transfer.state) || is_done(&transfer))
+    {
+        failure.exit = Exit::TimedOut;
+    }
+    Err(failure)
 }
 
 /// Tells the user to keep the originals, if the command ends before the profile has a copy of them.
