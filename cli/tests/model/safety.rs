@@ -89,7 +89,7 @@ pub(crate) async fn run_scripted(disks: &Path) {
     let mut household = Household::new(1, disks, 3).await;
     for (actor, step) in [
         (0, Step::Admit),
-        (0, Step::FillRelay),
+        (0, Step::FillRelay(0)),
         (0, Step::Send(Send::VIDEO)),
         (0, Step::DeleteOriginal),
         (1, Step::SwitchReceipts),

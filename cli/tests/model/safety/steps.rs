@@ -62,14 +62,14 @@ pub(super) enum Step {
     SwitchPower,
     SwitchRelay,
     /// Fills a relay or a disk, or makes room on it.
-    FillRelay,
+    FillRelay(usize),
     FillDisk,
     FalsifyClock,
     RebootRelayWithWrongClock,
     Days(u64),
 }
 
-const WEIGHTS: [(Step, usize); 26] = [
+const WEIGHTS: [(Step, usize); 27] = [
     (Step::Send(Send::TEXT), 2),
     (Step::Send(Send::CONFIRMED_TEXT), 4),
     (Step::Send(Send::PHOTO), 4),
@@ -89,7 +89,8 @@ const WEIGHTS: [(Step, usize); 26] = [
     (Step::SwitchReceipts, 1),
     (Step::SwitchPower, 4),
     (Step::SwitchRelay, 2),
-    (Step::FillRelay, 3),
+    (Step::FillRelay(0), 3),
+    (Step::FillRelay(1), 1),
     (Step::FillDisk, 2),
     (Step::FalsifyClock, 2),
     (Step::RebootRelayWithWrongClock, 2),
@@ -146,8 +147,7 @@ impl Household {
                 let relay = self.pick([0, 1]).unwrap();
                 self.set_relay_up(relay, !self.relays[relay].is_up).await;
             }
-            Step::FillRelay => {
-                let relay = self.pick([0, 0, 0, 1]).unwrap();
+            Step::FillRelay(relay) => {
                 self.set_relay_full(relay, !self.relays[relay].is_full)
                     .await;
             }
