@@ -94,6 +94,15 @@ impl Phone {
         sent.await.unwrap();
     }
 
+    #[cfg(target_os = "linux")]
+    pub(crate) fn describe(&self) -> String {
+        format!(
+            "{:?}, having seen {:?}",
+            self.links.info(&self.link),
+            self.seen
+        )
+    }
+
     pub(crate) async fn close(self) {
         self.links.close().await;
     }

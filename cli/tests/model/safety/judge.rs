@@ -299,7 +299,9 @@ impl Household {
                 .flat_map(|it| listed.keys().map(move |key| (it, key)))
             {
                 if !phone.seen.contains(&Ledger::marker(*number)) {
-                    return Err(format!("{} lacks message {number}", phone.name));
+                    let state = this.computers[0].device.api().state().await.unwrap();
+                    let (name, here, there) = (&phone.name, phone.describe(), json!(state.phones));
+                    return Err(format!("{name} lacks message {number}: {here}; {there}"));
                 }
             }
             Ok(())
