@@ -240,16 +240,19 @@ impl Phones {
     /// Switches off what was switched on for a code that no phone has used; with `cancel`, also takes
     /// the code back. Returns whether the caller, who holds the lifecycle lock, should stop the relay.
     pub(crate) async fn switch_off_unused(&self, cancel: bool) -> Result<bool, Error> {
+        self.forget_finished_pairing().await;
         let step = self.view().pairing.map(|pairing| pairing.step);
+        // A phone that has used the code learns through the port that the pairing is over. A pairing
+        // that has no step any more may have succeeded this instant.
+        let is_unused = self.state().pairing.is_none()
+            || matches!(
+                step,
+                Some(PhonePairingStep::Preparing | PhonePairingStep::Code)
+            );
         let switched_on = std::mem::take(&mut self.state().switched_on);
         if cancel {
             self.end_pairing(PhonePairingClosed::Cancelled).await;
         }
-        // A phone that has used the code learns through the port that the pairing is over.
-        let is_unused = matches!(
-            step,
-            None | Some(PhonePairingStep::Preparing | PhonePairingStep::Code)
-        );
         if is_unused && switched_on.port {
             self.change_phones(|settings| settings.on = false)?;
             self.close_port().await;
@@ -396,6 +399,10 @@ impl Phones {
             Some(_) => PhonePairingClosed::Paired,
             None => PhonePairingClosed::PhoneGaveUp,
         };
+        if end == PhonePairingClosed::Paired {
+            // Before the pairing goes, because without one the port would count as unused.
+            self.state().switched_on = SwitchedOn::default();
+        }
         let ended = self.state().pairing.take_if(|one| one.link == link);
         if end == PhonePairingClosed::Paired {
             self.records.complete(self, links).await;

@@ -164,6 +164,20 @@ async fn a_phone_is_paired_by_its_code_and_talks_in_its_group() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn phones_stay_switched_on_if_the_pairing_is_closed_just_as_it_succeeds() {
+    let (_data, app, _) = alone().await;
+    let phone = TestPhone::scan(&app.phone_code().await, "Moto").await;
+    settle().await;
+    phone.links.confirm_digits(&phone.link).await.unwrap();
+    app.controller.confirm_phone().await.unwrap();
+    let is_paired = async || app.phones().await.pairing.is_none();
+    sealpost_testkit::wait::until_async("the phone is paired", is_paired).await;
+    app.controller.cancel_phone_pairing().await.unwrap();
+    let shown = app.phones().await;
+    assert_eq!((shown.door, shown.phones.len()), (PhoneDoor::Open, 1));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_phone_gets_the_newest_and_asks_for_what_is_older() {
     let (_data, app, group) = alone().await;
     app.send(&group, "from the desk").await;
