@@ -30,8 +30,10 @@ fn map(desktop: &Daemon, network: &Internet) -> Result<()> {
     let report = desktop.device.run_well(&["relay", "outside", "on"])?;
     let address = report[0]["address"].as_str().unwrap_or_default();
     ensure!(address.contains(&format!("@{HOME}")), "{report:?}");
-    assert_eq!(network.mappings()?, MAPPINGS);
-    Ok(())
+    // The router renews a mapping by deleting its rule and adding it again.
+    wait_until("both mappings", || {
+        (network.mappings().ok()? == MAPPINGS).then_some(())
+    })
 }
 
 /// Sends a text, and waits for it on the laptop.
