@@ -95,6 +95,7 @@ async fn restored_folder_shows_an_issue_until_it_has_relearned_a_removal() -> an
     app.see_text("event", "removed Stolen").await?;
     app.check_fit("repaired").await?;
     app.click("issues").await?;
-    app.see("no-issues").await?;
+    app.see_text("issue", "data was restored").await?;
+    app.until("shown('issue').length === 1").await?;
     app.finish().await
 }
