@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{
-    Freshness, GroupRelayView, GroupView, HistoryKind, InGroup, KeyStoreChoice, MessageIn,
-    MessageView, MessagesAfter, ReadHistory, ReadOutbox, RelayIn,
+    Freshness, GroupRelayView, GroupView, HistoryKind, InGroup, IssueView, KeyStoreChoice,
+    MessageIn, MessageView, MessagesAfter, ReadHistory, ReadIssues, ReadOutbox, RelayIn,
 };
 use sealpost_client::{Error, Mode, Setup, profile};
 use sealpost_engine::core::namespace::Namespace;
@@ -16,6 +16,7 @@ use sealpost_engine::profile::{Profile, database_path};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_testkit::TestClock;
 use sealpost_testkit::wait::until_async;
+use serde_json::json;
 use tempfile::TempDir;
 
 use crate::prekeys::RecordedPrekeys;
@@ -100,6 +101,22 @@ impl Device {
 
     pub(crate) const fn api(&self) -> &Connection {
         self.connection.as_ref().unwrap()
+    }
+
+    pub(crate) async fn issues(&self) -> Vec<IssueView> {
+        let (group, before, limit) = (None, None, 100);
+        let page = self.api().delivery_issues(ReadIssues {
+            group,
+            before,
+            limit,
+        });
+        page.await.unwrap().issues
+    }
+
+    /// Whether its user is asked if `member` had joined when some messages were written.
+    pub(crate) async fn is_asked_about(&self, member: &str) -> bool {
+        let mut issues = self.issues().await.into_iter();
+        issues.any(|it| it.code == "memberJoined" && json!(it.args)["member"] == member)
     }
 
     pub(crate) const fn secrets(&self) -> &DeviceSecrets {

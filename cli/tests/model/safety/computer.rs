@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use sealpost_client::Mode;
-use sealpost_client::view::{IssueView, MessageView, ReadIssues};
+use sealpost_client::view::MessageView;
 use sealpost_engine::drive::free_bytes;
 use sealpost_testkit::TestClock;
 use tempfile::TempDir;
@@ -96,16 +96,6 @@ impl Computer {
             assert!(twin.is_none(), "{marker} is shown twice");
         }
         listed
-    }
-
-    pub(super) async fn issues(&self) -> Vec<IssueView> {
-        let (group, before, limit) = (None, None, 100);
-        let page = self.device.api().delivery_issues(ReadIssues {
-            group,
-            before,
-            limit,
-        });
-        page.await.unwrap().issues
     }
 }
 

@@ -86,7 +86,7 @@ impl Household {
         self.insist(async |this| {
             let computer = &this.computers[author];
             let message = computer.messages().await.remove(&number).unwrap();
-            let is_told = computer.issues().await.into_iter().any(|issue| {
+            let is_told = computer.device.issues().await.into_iter().any(|issue| {
                 issue.code == "noRoomForFiles.sent" && issue.position == Some(message.position)
             });
             let is_safe = transfer_of(&message).unwrap().is_kept;
@@ -254,11 +254,8 @@ impl Household {
                 let mut copies = delivery.iter().flat_map(|all| &all.recipients);
                 let is_marked =
                     copies.any(|it| it.member == id && it.state == DeliveryState::Failed);
-                let issues = self.computers[sent.author].issues().await;
-                let is_asked = issues
-                    .iter()
-                    .any(|issue| issue.code == "memberJoined" && json!(issue.args)["member"] == id);
-                let issues = self.computers[to].issues().await;
+                let is_asked = self.computers[sent.author].device.is_asked_about(&id).await;
+                let issues = self.computers[to].device.issues().await;
                 let is_told = issues
                     .iter()
                     .any(|issue| GAP_ISSUES.contains(&&*issue.code));
@@ -275,7 +272,7 @@ impl Household {
 
     /// Rule 4: without another computer, only its phones can show that a profile was put back.
     pub(super) async fn check_told_of_restore(&self, member: usize) -> Verdict {
-        let issues = self.computers[member].issues().await;
+        let issues = self.computers[member].device.issues().await;
         let is_told = issues.iter().any(|issue| issue.code == "storeRestored");
         is_told
             .then_some(())

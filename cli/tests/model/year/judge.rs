@@ -2,7 +2,8 @@
 //!
 //! - They agree on the members and their names, the group's name, the timer and the relays.
 //! - A device that one of them saw go is no member, and nothing but manifests is sealed for it.
-//! - Each text that one still has was shown by the others, or its author shows it as failed.
+//! - Each text that one still has was shown by the others, or its author shows it as failed, or asks
+//!   whether to send it to a newcomer.
 //! - No device has shown a text that was addressed to another.
 //! - Once they are idle, they stop pushing for each other.
 
@@ -92,12 +93,18 @@ impl Year {
 
     async fn check_texts(&self, members: &[usize]) -> Verdict {
         for &from in members {
-            for message in self.computers[from].device.messages().await {
+            let author = &self.computers[from].device;
+            for message in author.messages().await {
                 let marker = marker_of(&message);
                 for copy in message.delivery.iter().flat_map(|all| &all.recipients) {
                     let to = self.those(|one| one.device.member_id() == copy.member)[0];
-                    let is_owed = copy.delivered_at_ms.is_some()
-                        || (members.contains(&to) && copy.state != DeliveryState::Failed);
+                    let is_told = match copy.state {
+                        DeliveryState::Failed => true,
+                        DeliveryState::Waiting => author.is_asked_about(&copy.member).await,
+                        _ => false,
+                    };
+                    let is_owed =
+                        copy.delivered_at_ms.is_some() || (members.contains(&to) && !is_told);
                     if is_owed && !self.computers[to].shown.contains(&marker) {
                         return Err(format!(
                             "device {to} lacks {marker}, but device {from} shows {}",
