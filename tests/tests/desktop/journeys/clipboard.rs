@@ -11,9 +11,7 @@ use sealpost_tests::fixtures::session_bus::{NotificationServer, TrayHost};
 
 use super::computer::{Computer, LOOPBACK};
 use super::files::in_conversation;
-
-/// A point of the settings page at which the wheel scrolls it.
-const IN_SETTINGS: [u32; 2] = [620, 300];
+use super::input::IN_SETTINGS;
 
 async fn computer_with_tray() -> anyhow::Result<(Computer, (TrayHost, NotificationServer))> {
     let desktop = Desktop::start(Keychain::Unlocked)?;

@@ -8,6 +8,7 @@ use sealpost_tests::fixtures::phone::Browser;
 
 use super::computer::Computer;
 use super::files::until_saved;
+use super::input::IN_SETTINGS;
 use super::phone_files::{open_phone, pair_phone, pick, screenshot, until_shown};
 
 /// More than is downloaded at once.
@@ -126,9 +127,13 @@ async fn sender_sees_the_download_and_later_that_no_device_has_the_file() -> any
     // The sender's copy is the last one now, so it goes only by name.
     fs::remove_file(video)?;
     fs::remove_file(saved)?;
-    for button in ["settings", "free-space", "confirm-go", "remove-copy"] {
-        laptop.click(button).await?;
-    }
+    laptop.click("settings").await?;
+    laptop.scroll_to("free-space", IN_SETTINGS).await?;
+    laptop.click("free-space").await?;
+    laptop.click("confirm-go").await?;
+    laptop.see("remove-copy").await?;
+    laptop.scroll_to("remove-copy", IN_SETTINGS).await?;
+    laptop.click("remove-copy").await?;
     laptop.see_text("confirm", "may be the last copy").await?;
     laptop.click("confirm-go").await?;
     laptop

@@ -20,6 +20,9 @@ pub(super) const WHEEL_DOWN: &str = "5";
 /// A point at which the wheel scrolls the open panel.
 pub(super) const IN_PANEL: Point = [940, 340];
 
+/// A point of the settings page at which the wheel scrolls it.
+pub(super) const IN_SETTINGS: Point = [620, 300];
+
 const CLICK_ATTEMPTS: usize = 3;
 const WHEEL_TURNS_MAX: usize = 100;
 
