@@ -96,6 +96,14 @@ async fn sent_means_safe_after_one_fault_of_each_kind() {
 
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
+async fn file_on_a_relay_out_of_reach_arrives_once_another_has_room() {
+    if let Some(disks) = sealpost_testkit::disk::small("1m", &[]) {
+        safety::run_out_of_reach(&disks).await;
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow"]
 async fn sent_means_safe_after_a_random_history_of_faults() {
     if let Some(disks) = sealpost_testkit::disk::small("1m", &[]) {

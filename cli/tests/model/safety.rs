@@ -84,6 +84,21 @@ pub(crate) async fn run_alone(disks: &Path) {
     household.finish().await;
 }
 
+/// Only the founder's own relay has room, and the other computer can't reach that.
+pub(crate) async fn run_out_of_reach(disks: &Path) {
+    let mut household = Household::new(1, disks, 2).await;
+    for step in [
+        Step::FillRelay(0),
+        Step::FillRelay(1),
+        Step::Admit,
+        Step::Send(Send::PHOTO),
+        Step::Days(32),
+    ] {
+        household.take(0, step).await;
+    }
+    household.finish().await;
+}
+
 /// A history with each fault once, in few enough steps for `make test`.
 pub(crate) async fn run_scripted(disks: &Path) {
     let mut household = Household::new(1, disks, 3).await;

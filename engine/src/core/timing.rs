@@ -233,6 +233,9 @@ pub(crate) const MEMBER_WAIT_MS: u64 = 15_000;
 /// How long a device waits for an upload that the author has promised before it asks again.
 pub(crate) const FIRST_UPLOAD_WAIT_MS: u64 = 600_000;
 
+/// The longest time until a member is asked again whose upload is on a relay out of reach.
+pub(crate) const UNREACHED_UPLOAD_WAIT_MS_MAX: u64 = 86_400_000;
+
 /// The shortest time between two reports of a transfer's progress.
 pub(crate) const TRANSFER_PROGRESS_MS: u64 = 200;
 

@@ -197,16 +197,19 @@ impl Transfer {
     }
 
     /// Records what a fault says about a member's upload. Returns the fault if it has another cause.
-    async fn note_fault(&self, request: &SentRequest, fault: Fault) -> Result<(), Fault> {
+    async fn note_fault(&self, request: &SentRequest, mut fault: Fault) -> Result<(), Fault> {
         let is_incomplete = self.live().search.is_incomplete();
+        let (upload, now_ms) = (request.upload, self.group.engine.now_ms());
         let state = match fault {
             Fault::Stalled => RequestState::Stalled,
             Fault::Rejected(Rejection::TransferUnknown) if is_incomplete => {
-                if self.live().search.handle_out_of_reach() {
+                if self.live().search.handle_out_of_reach(now_ms) {
                     // A new request shows the member which relay this device uses now.
-                    return Ok(self.withdraw_requests(Some(request.upload)).await?);
+                    return Ok(self.withdraw_requests(Some(upload)).await?);
                 }
-                RequestState::Unavailable
+                // The member has the files, so the download waits for the relay instead of failing.
+                fault = Fault::Connection;
+                RequestState::Stalled
             }
             // A member deletes its upload when the request expires. A refusal has its own answer.
             Fault::Rejected(Rejection::TransferUnknown | Rejection::TransferCancelled) => {
@@ -218,7 +221,6 @@ impl Transfer {
             }
             _ => return Err(fault),
         };
-        let (upload, now_ms) = (request.upload, self.group.engine.now_ms());
         let note = move |store: &Store| store.set_request_state(&upload, state, now_ms);
         self.group.store(note).await?;
         // Let the job back off from an upload that stalls again and again.
@@ -229,8 +231,9 @@ impl Transfer {
         }
     }
 
-    /// Has a waiting download ask the members again that have refused it.
+    /// Has a waiting download ask the members again that have refused it, or are out of reach.
     pub(super) async fn forget_refusals(&self) -> Result<(), TransferError> {
+        self.live().search.handle_retry();
         let position = self.position;
         let requests = self.group.store(move |store| store.sent_requests(position));
         for request in requests.await? {

@@ -26,7 +26,7 @@ pub(crate) struct SentRequest {
 pub(crate) enum RequestState {
     Unanswered,
     Uploading,
-    /// The member began to upload, but its next chunk didn't come in time.
+    /// The member began to upload, but its next chunk didn't come in time or is out of reach.
     Stalled,
     /// The member is to be asked again: its first upload is to come, or its new one has expired.
     Postponed,

@@ -5,9 +5,10 @@ use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::transfer::TransferId;
 
 use super::{Failure, Fault, FileRelay};
+use crate::core::timing::{FIRST_UPLOAD_WAIT_MS, UNREACHED_UPLOAD_WAIT_MS_MAX, doubled_ms};
 
-/// How often a member is asked again because its upload is on no relay that this device reaches.
-const REPEATS_MAX: u32 = 2;
+/// How often a member is asked again at once, if its upload is on no relay that this device reaches.
+const QUICK_REPEATS: u32 = 2;
 
 const UNKNOWN: Fault = Fault::Rejected(Rejection::TransferUnknown);
 const CANCELLED: Fault = Fault::Rejected(Rejection::TransferCancelled);
@@ -21,6 +22,7 @@ pub(crate) struct Search {
     damaged: Vec<(TransferId, NoisePublic)>,
     is_incomplete: bool,
     repeats: u32,
+    repeated_at_ms: u64,
 }
 
 impl Search {
@@ -66,10 +68,21 @@ impl Search {
     }
 
     /// Records that a member's upload is out of reach. Returns whether to ask that member again,
-    /// which is limited because every request costs it an upload.
-    pub(crate) const fn handle_out_of_reach(&mut self) -> bool {
-        self.repeats = (self.repeats + 1) % (REPEATS_MAX + 1);
-        self.repeats != 0
+    /// which happens ever more rarely because every request costs it an upload.
+    pub(crate) fn handle_out_of_reach(&mut self, now_ms: u64) -> bool {
+        let delay_ms = self.repeats.checked_sub(QUICK_REPEATS).map_or(0, |times| {
+            doubled_ms(FIRST_UPLOAD_WAIT_MS, times, UNREACHED_UPLOAD_WAIT_MS_MAX)
+        });
+        let is_due = now_ms.abs_diff(self.repeated_at_ms) >= delay_ms;
+        if is_due {
+            (self.repeats, self.repeated_at_ms) = (self.repeats.saturating_add(1), now_ms);
+        }
+        is_due
+    }
+
+    /// Records that the user has asked for another attempt.
+    pub(crate) const fn handle_retry(&mut self) {
+        self.repeats = 0;
     }
 }
 
@@ -102,5 +115,15 @@ mod tests {
                 "{faults:?}"
             );
         }
+    }
+
+    #[test]
+    fn member_out_of_reach_is_asked_twice_at_once_and_then_ever_more_rarely() {
+        let mut search = Search::default();
+        let minutes = [0, 0, 0, 9, 10, 29, 30];
+        let repeats = minutes.map(|minute| search.handle_out_of_reach(minute * 60_000));
+        assert_eq!(repeats, [true, true, false, false, true, false, true]);
+        search.handle_retry();
+        assert!(search.handle_out_of_reach(30 * 60_000));
     }
 }
