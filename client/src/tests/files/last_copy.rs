@@ -47,7 +47,8 @@ async fn large_file_outlives_its_original_and_its_upload() {
     let (_, position) = scene.offer(&path).await;
     fs::remove_file(path).unwrap();
     scene.relay.stop().await;
-    fs::remove_dir_all(scene.data.path().join("relay")).unwrap();
+    scene.relay.delete_store();
+    fs::remove_dir_all(scene.relay.store_path().with_extension("files")).unwrap();
     scene.relay.resume().await;
     scene.let_days_pass(31).await;
     pass(RECONNECT_MAX).await;
