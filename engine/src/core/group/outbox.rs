@@ -53,7 +53,7 @@ use super::inbox;
 use super::issue::{DeliveryIssue, SendFailure};
 use super::message::{CopyOutcome, DeliveryState};
 use super::step::{
-    Change, Lookup, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, Step,
+    Change, Lookup, LookupError, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, Step,
 };
 use crate::core::timing;
 
@@ -195,30 +195,29 @@ impl Outbox {
         &self,
         author: &MemberId,
         lookup: &impl Lookup,
-    ) -> BTreeMap<u64, Written> {
-        let deleted = self.messages.iter().filter_map(|(sequence, queued)| {
-            let OutboxKind::Sync { sent_at_ms } = queued.kind else {
-                return None;
-            };
-            let body = lookup.outbox_body(*sequence).ok()??;
-            let decoded = Body::decode(&body);
-            let (id, counter) = (decoded.id?, decoded.attributes.serial?.counter);
-            let written = Written {
-                message: Resendable {
-                    position: None,
-                    body,
-                },
-                id: Some(queued.id),
-                at_ms: sent_at_ms,
-                is_in_audience: false,
-                is_unsent: !self.is_sent(queued.id),
-            };
-            lookup
-                .is_deleted(author, &id)
-                .ok()?
-                .then_some((counter, written))
-        });
-        deleted.collect()
+    ) -> Result<BTreeMap<u64, Written>, LookupError> {
+        let mut deleted = BTreeMap::new();
+        for (sequence, queued) in &self.messages {
+            if let OutboxKind::Sync { sent_at_ms } = queued.kind
+                && let Some(body) = lookup.outbox_body(*sequence)?
+                && let decoded = Body::decode(&body)
+                && let (Some(id), Some(serial)) = (decoded.id, decoded.attributes.serial)
+                && lookup.is_deleted(author, &id)?
+            {
+                let written = Written {
+                    message: Resendable {
+                        position: None,
+                        body,
+                    },
+                    id: Some(queued.id),
+                    at_ms: sent_at_ms,
+                    is_in_audience: false,
+                    is_unsent: !self.is_sent(queued.id),
+                };
+                deleted.insert(serial.counter, written);
+            }
+        }
+        Ok(deleted)
     }
 
     /// Whether a relay is known to have a copy that is still queued, or may be getting one.

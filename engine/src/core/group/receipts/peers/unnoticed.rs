@@ -321,7 +321,8 @@ impl Peers {
                 let own_s = Body::decode(&of.message.body).attributes.lifetime_s;
                 of.id.is_some() && own_s.is_none_or(|own_s| own_s > lifetime_s)
             };
-            let (mut deleted, mut is_open) = (cx.outbox.deleted(&cx.me().id, lookup), false);
+            let deleted = cx.outbox.deleted(&cx.me().id, lookup);
+            let (mut is_open, mut deleted) = (deleted.is_err(), deleted.unwrap_or_default());
             for counter in timer.first..=timer.last {
                 let (written, deleted) =
                     (lookup.written(counter, &member), deleted.remove(&counter));
