@@ -332,6 +332,7 @@ impl Phones {
             let name = pairing.link.as_str();
             let _ = self.change_phones(|settings| drop(settings.phones.remove(name)));
         } else {
+            self.state().switched_on = SwitchedOn::default();
             self.records.complete(self, &links).await;
         }
         self.note_pairing_end(if is_paired {
@@ -399,11 +400,14 @@ impl Phones {
             Some(_) => PhonePairingClosed::Paired,
             None => PhonePairingClosed::PhoneGaveUp,
         };
-        if end == PhonePairingClosed::Paired {
-            // Before the pairing goes, because without one the port would count as unused.
-            self.state().switched_on = SwitchedOn::default();
-        }
-        let ended = self.state().pairing.take_if(|one| one.link == link);
+        let ended = {
+            let mut state = self.state();
+            if end == PhonePairingClosed::Paired {
+                // Together with the pairing, because without one the port would count as unused.
+                state.switched_on = SwitchedOn::default();
+            }
+            state.pairing.take_if(|one| one.link == link)
+        };
         if end == PhonePairingClosed::Paired {
             self.records.complete(self, links).await;
         } else {
@@ -416,12 +420,7 @@ impl Phones {
     }
 
     fn note_pairing_end(&self, end: PhonePairingClosed) {
-        let mut state = self.state();
-        state.closed = Some(end);
-        if end == PhonePairingClosed::Paired {
-            state.switched_on = SwitchedOn::default();
-        }
-        drop(state);
+        self.state().closed = Some(end);
         self.context.changed();
     }
 
