@@ -134,8 +134,13 @@ fn texts_that_a_restored_device_lacks_are_sent_again_on_request() {
     let _relay = paired(folder);
     let (profile, copy) = (folder.join("guest"), folder.join("copy"));
     copy_folder(&profile, &copy).unwrap();
-    succeed(folder, "host", &["send", "lost"]);
     let mut guest = Running::start(folder, "guest", &["tail"]);
+    // A text without a receipt would be sent again unasked.
+    succeed(
+        folder,
+        "host",
+        &["send", "lost", "--delivered", "--wait", "60"],
+    );
     guest.wait_for(|line| line["text"] == "lost");
     settle(folder, &["guest"]);
     guest.kill();
