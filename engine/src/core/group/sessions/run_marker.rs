@@ -3,6 +3,9 @@
 //! Each *run* (one start of the device) generates a random marker and sends it, encrypted, to its
 //! own inbox. Another connected instance with the same keys receives it too, and doesn't recognise
 //! it. The copy is only reported, because only the user can decide which instance to keep.
+//!
+//! A run that a restore has replaced may have left its marker in the inbox. Only a run that answers
+//! with a second one is still active.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +16,7 @@ use sealpost_protocol::key::NoisePublic;
 use crate::core::group::context::Context;
 use crate::core::group::inbox::{BlobRef, acknowledge, reject};
 use crate::core::group::issue::DeliveryIssue;
-use crate::core::group::step::Step;
+use crate::core::group::step::{SessionId, Step};
 use crate::core::timing;
 
 /// The prefix of a run marker's body. It is invalid protobuf, so no app message starts with it.
@@ -44,6 +47,8 @@ pub(in crate::core) struct OwnRuns {
     /// The markers of earlier runs on this store. If the profile was copied while in use, one of
     /// those runs may still be active elsewhere.
     earlier: BTreeSet<RunMarker>,
+    /// The sequence number with which each session first delivered the marker of another run.
+    suspected: BTreeMap<(RunMarker, SessionId), u64>,
     /// The markers of copies that have already been reported.
     reported: BTreeSet<RunMarker>,
     /// Whether the marker is to be sent to all relays in use.
@@ -70,6 +75,7 @@ impl OwnRuns {
         Self {
             current: Some(current),
             earlier,
+            suspected: BTreeMap::new(),
             reported: BTreeSet::new(),
             is_due: false,
             due_on: BTreeSet::new(),
@@ -123,7 +129,7 @@ impl OwnRuns {
         step: &mut Step,
     ) {
         match RunMarker::of_body(&opened.body) {
-            Some(marker) if self.check_marker(marker, opened.sequence) => {
+            Some(marker) if self.check_marker(marker, at.session, opened.sequence) => {
                 if let Some(at) = self.hold(marker, at, opened.sequence, now_ms) {
                     acknowledge(at, step);
                 }
@@ -185,20 +191,21 @@ impl OwnRuns {
         self.held.values().map(|(_, until_ms)| *until_ms).min()
     }
 
-    /// Returns `false` the first time that a marker reveals a copy, and schedules this run's marker
-    /// so that the copy notices too. A marker reveals a copy if it is unknown, or if it belongs to
-    /// an earlier run that has kept sending since this run started.
-    fn check_marker(&mut self, marker: RunMarker, sequence: u64) -> bool {
+    /// Returns `false` the first time that a marker reveals a copy. A marker is foreign if it is
+    /// unknown, or if it belongs to an earlier run that has kept sending since this run started.
+    /// The first two are answered with this run's marker, and the second reveals the copy.
+    fn check_marker(&mut self, marker: RunMarker, session: SessionId, sequence: u64) -> bool {
         // A run that couldn't record a marker of its own can't recognise copies.
         if self.current.is_none_or(|own| own == marker) {
             return true;
         }
         let is_before = sequence <= self.startup_sequence;
-        if (self.earlier.contains(&marker) && is_before) || !self.reported.insert(marker) {
+        if (self.earlier.contains(&marker) && is_before) || self.reported.contains(&marker) {
             return true;
         }
         self.schedule_send();
-        false
+        let first = *self.suspected.entry((marker, session)).or_insert(sequence);
+        first == sequence || !self.reported.insert(marker)
     }
 }
 
@@ -207,7 +214,6 @@ mod tests {
     use sealpost_protocol::app_message::AppMessage;
 
     use super::*;
-    use crate::core::group::step::SessionId;
     use crate::core::group::tests::rig::HOME;
 
     #[test]
@@ -231,14 +237,18 @@ mod tests {
     }
 
     #[test]
-    fn unknown_marker_is_reported_and_answered_once() {
-        let [own, earlier, unknown] = markers();
+    fn unknown_marker_is_answered_and_reported_once_its_run_answers() {
+        let ([own, earlier, unknown], session) = (markers(), AT.session);
         let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 4);
-        assert!(runs.check_marker(own, 5) && runs.check_marker(earlier, 4));
+        assert!(runs.check_marker(own, session, 5) && runs.check_marker(earlier, session, 4));
         assert!(runs.take_due([HOME]).is_none());
-        assert!(!runs.check_marker(unknown, 4));
+        // A run that has ended can leave one marker on each relay.
+        assert!(runs.check_marker(unknown, session, 4));
+        assert!(runs.check_marker(unknown, SessionId(2), 5));
         assert!(runs.take_due([HOME]) == Some((own, [HOME].into())));
-        assert!(runs.check_marker(unknown, 4));
+        assert!(!runs.check_marker(unknown, session, 6));
+        assert!(runs.take_due([HOME]) == Some((own, [HOME].into())));
+        assert!(runs.check_marker(unknown, session, 7));
         assert!(runs.take_due([HOME]).is_none());
     }
 
@@ -253,11 +263,9 @@ mod tests {
                 runs.sent(HOME, sequence);
                 assert_eq!(runs.hold(own, AT, sequence, 0), None);
             }
-            assert!(runs.check_marker(earlier, 8));
-            assert!(runs.check_marker(earlier, 9), "it may be from before");
-            assert!(!runs.check_marker(earlier, 10));
+            let passes = [8, 9, 10, 11, 12].map(|at| runs.check_marker(earlier, AT.session, at));
+            assert_eq!(passes, [true, true, true, false, true]);
             assert!(runs.take_due([HOME]) == Some((own, [HOME].into())));
-            assert!(runs.check_marker(earlier, 11), "said once");
         }
     }
 

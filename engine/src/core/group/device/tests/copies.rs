@@ -122,7 +122,7 @@ fn handler_result_in_the_same_step_as_the_redelivery_is_accepted() {
 fn unknown_marker_raises_device_copied_and_own_marker_does_not() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
-    let of_copy = marker_of(rig, 1);
+    let [left_behind, of_copy] = [1, 1].map(|run| marker_of(rig, run));
     let own = marker_of(rig, 2);
     let effects = rig.receive(&own);
     assert!(issues(&effects).is_empty());
@@ -133,6 +133,9 @@ fn unknown_marker_raises_device_copied_and_own_marker_does_not() {
     assert_eq!(acknowledged(&rig.advance(MARKER_HOLD_MS)).len(), 1);
     let effects = rig.receive(&own);
     assert!(issues(&effects).is_empty());
+    let effects = rig.receive(&left_behind);
+    assert!(issues(&effects).is_empty(), "its run may have ended");
+    assert_eq!(pushes(&effects).len(), 1);
     let effects = rig.receive(&of_copy);
     assert_eq!(issues(&effects), [DeliveryIssue::DeviceCopied]);
     assert_eq!(rig.store.issues, [DeliveryIssue::DeviceCopied]);
