@@ -231,8 +231,7 @@ impl Link {
         let header = payload.header;
         if header.kind == Kind::Resync {
             // This comes first, because the acknowledgement may cover the missing rows.
-            self.outbox.requeue_all(&mut self.step);
-            self.sending.known = None;
+            self.handle_restored();
         }
         if let Some(ack) = header.ack {
             self.take_ack(ack);
@@ -280,18 +279,22 @@ impl Link {
         }
         if ack.sequence > self.row.floor {
             self.row.floor = ack.sequence;
-            self.outbox.requeue_all(&mut self.step);
-            self.sending.known = None;
-            self.step
-                .effects
-                .push(LinkEffect::Tell(LinkEvent::Restored));
-            return;
+            return self.handle_restored();
         }
         self.sending.acknowledged = Some(ack);
         let before = self.outbox.len();
         self.outbox.acknowledge(ack, &mut self.step);
         let removed = before.saturating_sub(self.outbox.len());
         self.epochs.acknowledged = self.epochs.acknowledged.saturating_add(removed);
+    }
+
+    /// This side has used, or was about to use, numbers that the other device already has.
+    fn handle_restored(&mut self) {
+        self.outbox.requeue_all(&mut self.step);
+        self.sending.known = None;
+        self.step
+            .effects
+            .push(LinkEffect::Tell(LinkEvent::Restored));
     }
 
     fn end_pages(&mut self, mut fetch: Fetch, headers: RelayHeaders, last: u64) {
