@@ -105,6 +105,9 @@ pub struct Holdings {
     /// The number of the recipient's envelope that last showed it to be restored, or 0.
     #[prost(uint64, tag = "4")]
     pub restored_sequence: u64,
+    /// The number of the recipient's envelope that last showed two copies of it in use, or 0.
+    #[prost(uint64, tag = "5")]
+    pub copied_sequence: u64,
 }
 
 impl Holdings {
@@ -184,6 +187,7 @@ mod tests {
             found_sequence: 7,
             first_sequence: 20,
             restored_sequence: 0,
+            copied_sequence: 0,
         };
         holdings.clone().add_to(&mut body);
         assert!(body.ends_with(b"\x8a\x02\x0a\x0a\x04\x01\x05\x09\x09\x10\x07\x18\x14"));

@@ -1,8 +1,8 @@
 //! Notices that a member, or this device, was restored from an older copy and lacks messages.
 //!
 //! What a store holds of an author only grows, so holdings that shrink reveal a restore. A thief
-//! with an old copy looks the same, so no text is resent until the user agrees. The rules are in
-//! `docs/wire/gaps.md`.
+//! with an old copy looks the same, so no text is resent until the user agrees. If the store that a
+//! restore has replaced comes back, two copies are used in turns. The rules are in `docs/wire/gaps.md`.
 
 use std::ops::RangeInclusive;
 
@@ -43,6 +43,21 @@ pub(in crate::core) struct Losses {
     /// The last restore of this device that the member has reported.
     #[prost(uint64, tag = "6")]
     reported_sequence: u64,
+    /// The highest number of the store that the member's last restore replaced.
+    #[prost(uint64, tag = "7")]
+    replaced_sequence: u64,
+    /// The first number that the restored store used. Those in between are the replaced store's.
+    #[prost(uint64, tag = "8")]
+    resumed_sequence: u64,
+    /// The number of the holdings that last revealed two copies of the member.
+    #[prost(uint64, tag = "9")]
+    copied_sequence: u64,
+    /// The last copy of this device that the member has reported.
+    #[prost(uint64, tag = "10")]
+    reported_copy_sequence: u64,
+    /// The number of the member's latest holdings.
+    #[prost(uint64, tag = "11")]
+    holdings_sequence: u64,
 }
 
 impl Losses {
@@ -81,14 +96,30 @@ impl Losses {
         let (pairs, _) = new.counters.as_chunks();
         let held = Counters::of(pairs.iter().map(|&[first, last]| first..=last));
         let mut lost = std::mem::replace(&mut self.held, held);
+        let mut only_replaced = self.lacking.clone();
+        lost.ranges()
+            .for_each(|range| drop(only_replaced.remove(range)));
         self.held
             .ranges()
             .for_each(|range| drop(lost.remove(range)));
-        let last = std::mem::replace(&mut self.sequence, sequence);
-        let has_forgotten = new.found_sequence < last && last < new.first_sequence;
-        if lost.is_empty() && !has_forgotten {
+        // A receipt of the restored store may have arrived before its holdings.
+        let seen = [&mut self.sequence, &mut self.holdings_sequence];
+        let mut seen = seen
+            .map(|last| std::mem::replace(last, sequence))
+            .into_iter();
+        let forgotten = seen.find(|last| new.found_sequence < *last && *last < new.first_sequence);
+        if lost.is_empty() && forgotten.is_none() {
             return None;
         }
+        // No earlier state of the current store has the replaced one's messages or numbers.
+        let mut ranges = self.held.ranges();
+        if ranges.any(|range| !only_replaced.remove(range).is_empty())
+            || (self.replaced_sequence..self.resumed_sequence).contains(&new.found_sequence)
+        {
+            self.copied_sequence = sequence;
+        }
+        (self.replaced_sequence, self.resumed_sequence) =
+            forgotten.map_or((0, 0), |last| (last, new.first_sequence.min(sequence)));
         self.restored_sequence = sequence;
         self.is_asking |= !lost.is_empty();
         Some(lost)
@@ -105,23 +136,32 @@ impl Peers {
             found_sequence,
             first_sequence,
             restored_sequence: peer.losses.restored_sequence,
+            copied_sequence: peer.losses.copied_sequence,
         })
     }
 
-    /// Raises `storeRestored` if a member's query or answer shows that this store is an older copy.
+    /// Raises `storeRestored` if a member's query or answer shows that this store is an older copy,
+    /// and `deviceCopied` if the member has heard from another one in between.
     pub(crate) fn check_own_store(&mut self, cx: &mut Context, from: &OpenedEnvelope, now_ms: u64) {
-        let reported = Holdings::of_body(&from.body).map_or(0, |of| of.restored_sequence);
-        let is_reported = self.change(&from.author, |Peer { losses, .. }| {
-            let known = losses.reported_sequence;
-            losses.reported_sequence = known.max(reported);
-            reported > known
+        let reported = Holdings::of_body(&from.body).unwrap_or_default();
+        let is_news =
+            |known: &mut u64, number: u64| number > std::mem::replace(known, number.max(*known));
+        let news = self.change(&from.author, |Peer { losses, .. }| {
+            (
+                is_news(&mut losses.reported_sequence, reported.restored_sequence),
+                is_news(&mut losses.reported_copy_sequence, reported.copied_sequence),
+            )
         });
+        let (is_reported, is_copied) = news.unwrap_or_default();
+        if is_copied {
+            inbox::raise(DeliveryIssue::DeviceCopied, now_ms, &mut cx.step);
+        }
         let (seen, (found, first)) = (
             copy_control::highest_sequence(&from.body),
             cx.identity.skipped(),
         );
         let is_foreign = (found < seen && seen < first) || seen > cx.identity.last_sequence();
-        if (is_foreign || is_reported == Some(true)) && !self.has_reported_restore {
+        if (is_foreign || is_reported) && !self.has_reported_restore {
             self.has_reported_restore = true;
             inbox::raise(DeliveryIssue::StoreRestored, now_ms, &mut cx.step);
         }
