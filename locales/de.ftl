@@ -1554,7 +1554,7 @@ phone-waiting = { $count ->
 phone-unconfirmed = Das Relay hatte verloren, was es für dieses Handy aufbewahrte, und seit dem { $date } kam nichts mehr vom Handy. Vielleicht wurde es dort getrennt. Öffne die Seite; will sie gekoppelt werden, kopple neu.
 phone-never-came = Das Koppeln wurde auf diesem Computer unterbrochen, und vom Handy kam nichts. Kommt auch in den nächsten zehn Minuten nichts, verschwindet dieser Eintrag von selbst. Will die Seite des Handys gekoppelt werden, kopple neu.
 phone-lost = Das Relay bewahrt für dieses Handy nichts mehr auf. Kopple es neu oder trenne es.
-phone-unpaired-there = Es wurde auf dem Handy getrennt.
+phone-unpaired-there = Es wurde auf dem Handy getrennt oder stammt aus einer Sicherung. Kopple es neu, um es zu benutzen.
 phone-broken = Die Verbindung zu diesem Handy ist beendet, weil etwas nicht zusammenpasste. Kopple es neu.
 phone-address-gone = Gekoppelt wurde es an { $address }, und dort ist dieser Computer nicht mehr. Für den Browser des Handys ist eine andere Adresse eine andere Seite, in der nichts steht: Kopple es neu oder gib diesem Computer seine alte Adresse zurück.
 phone-name-gone = Es wurde mit dem Namen dieses Computers gekoppelt, der gerade nicht angekündigt wird. Schalte beim Relay unter „{ network-card }“ die Option „Das Relay in diesem Netz ankündigen“ ein.
@@ -1650,19 +1650,13 @@ locked-about = Seine Gruppen sind zu, bis es entsperrt wird. Was für dieses Ger
 locked-unlock = Entsperren
 keychain-missing = Auf diesem Computer gibt es keinen Schlüsselbund
     .why = Sealpost bewahrt seine Schlüssel im Schlüsselbund des Systems auf, und hier antwortet keiner.
-    .action = Starte den Dienst dafür (unter Linux GNOME Keyring oder KWallet) und versuche es noch einmal.
+    .action = Starte den Dienst dafür (unter Linux GNOME Keyring oder KWallet). Sealpost macht dann von selbst weiter.
 keychain-locked = Der Schlüsselbund ist gesperrt
     .why = Die Schlüssel von Sealpost sind darin, und er hat sich nicht geöffnet.
-    .action = Entsperre ihn mit seinem Passwort, meist dem der Anmeldung, und versuche es noch einmal.
+    .action = Entsperre ihn mit seinem Passwort, meist dem der Anmeldung. Sealpost macht dann von selbst weiter.
 keychain-dismissed = Die Passwortabfrage des Schlüsselbunds wurde geschlossen
     .why = Ohne den Schlüsselbund kommt Sealpost nicht an seine Schlüssel.
     .action = Versuche es noch einmal und gib das Passwort ein.
-keychain-damaged = Die Schlüssel dieses Profils fehlen im Schlüsselbund oder sind beschädigt
-    .why = Das Profil ist da, aber sein Eintrag im Schlüsselbund ist weg oder nicht zu lesen.
-    .action = Wurde der Schlüsselbund wiederhergestellt oder ersetzt, bringe den alten zurück und versuche es noch einmal. Sealpost fängt nicht von sich aus mit neuen Schlüsseln an. Sind die Schlüssel endgültig weg, beende Sealpost, benenne den Ordner dieses Profils um und starte es wieder: Dann kannst du eine Sicherung einspielen oder neu beginnen.
-keychain-other-profile = Die Schlüssel im Schlüsselbund gehören zu einem anderen Profil
-    .why = Die Daten hier und der Eintrag im Schlüsselbund passen nicht zusammen, etwa nach dem Kopieren eines Profilordners.
-    .action = Bringe den passenden Profilordner oder den passenden Schlüsselbund zurück und versuche es noch einmal.
 keychain-trying = Der Schlüsselbund wird gefragt …
 keychain-still = Um { $time } noch einmal versucht: immer noch dasselbe.
 keychain-use-passphrase = Stattdessen eine Passphrase benutzen
@@ -1808,7 +1802,7 @@ data-profile = Name des Profils: { $profile }
 backup-about = Eine Sicherung enthält alle Gruppen und Nachrichten dieses Profils, versiegelt unter einer eigenen Passphrase.
 backup-make = Sichern …
 backup-title = Sicherung anlegen
-backup-holds = Sie enthält die Gruppen, ihre Nachrichten und deine Einstellungen. Schlüssel enthält sie nicht: Niemand kann sich mit ihr für dich ausgeben.
+backup-holds = Sie enthält die Gruppen, ihre Nachrichten, deine Einstellungen und die Namen deiner Handys. Schlüssel enthält sie nicht: Niemand kann sich mit ihr für dich ausgeben.
 backup-with-files = Dateien und Fotos mitsichern
 backup-passphrase = Wähle eine Passphrase für diese Sicherung. Ohne sie kann niemand die Sicherung öffnen, auch du nicht.
 backup-choose-place = Speicherort wählen …
@@ -1835,6 +1829,39 @@ backup-left-out = { $count ->
     [one] Eine Gruppe lässt sich nicht öffnen und fehlt darin.
    *[other] { $count } Gruppen lassen sich nicht öffnen und fehlen darin.
 }
+backup-kept = { $reason ->
+    [passphrase] Diese Passphrase öffnet die frühere Sicherung dieses Namens nicht.
+    [unreadable] Die frühere Sicherung dieses Namens lässt sich nicht lesen.
+    [groups] Die frühere Sicherung dieses Namens enthält eine Gruppe, die in dieser fehlt.
+    [messages] Die frühere Sicherung dieses Namens enthält Nachrichten, die in dieser fehlen.
+    [phones] Die frühere Sicherung dieses Namens enthält deine Handys, deren Daten hier beschädigt sind.
+   *[files] Die frühere Sicherung dieses Namens enthält Dateien, die in dieser fehlen.
+} Sie bleibt erhalten als:
+check = Auf Schäden prüfen …
+check-title = Auf Schäden prüfen
+check-working = Alle Dateien werden geprüft …
+check-fine = Keine benutzte Datei ist beschädigt.
+check-state = { $state ->
+    [damaged] Beschädigt oder nicht vorhanden
+    [setAside] Beiseitegelegt
+    [repaired] Aus ihrer zweiten Kopie repariert
+    [kept] Früher beiseitegelegt
+   *[foreign] Übergangen, weil Sealpost sie nicht geschrieben hat
+}
+check-remedy = Beende Sealpost und lege gute Kopien zurück, wenn du welche hast. Mache sonst ohne diese Dateien weiter, die nur umbenannt werden, und spiele eine Sicherung ein.
+check-set-aside = Ohne sie weitermachen
+separate = Diese Kopie abtrennen …
+separate-title = Diese Kopie zu einem eigenen Gerät machen?
+separate-warning = Tu das nur auf einer Kopie. Die andere bleibt in deinen Gruppen.
+separate-does-keys = Diese Kopie löscht die Schlüssel, die beide haben, ihre Handys und die Daten ihres Relays.
+separate-does-unsent = Nachrichten, die sie noch nicht gesendet hat, werden zurückgezogen.
+separate-does-join = Danach kannst du ihren Gruppen wieder beitreten und Handys mit ihr koppeln.
+separate-not-history = Ihre Nachrichten und Dateien bleiben.
+separate-not-sent = Es wird nichts gesendet, die andere Kopie bleibt also unberührt.
+separate-do = Abtrennen
+status-short-separated = Abgetrennt
+status-separated = Diese Kopie wurde zu einem eigenen Gerät gemacht
+ended-about-separated = Du kannst ihre Nachrichten lesen. Tritt wieder bei, um zu schreiben und zu empfangen.
 backup-cancelled = Es wurde keine Sicherung geschrieben.
 export = Lesbares exportieren …
 export-title = Lesbares exportieren
@@ -1852,13 +1879,14 @@ restore = Sicherung einspielen …
 restore-title = Sicherung einspielen
 restore-first = Hast du eine Sicherung?
 restore-does = Die Gruppen und Nachrichten der Sicherung werden hinzugefügt. Was schon hier ist, bleibt unverändert.
-restore-keys = Gruppen aus einer Sicherung lassen sich nur lesen, denn das Gerät hat neue Schlüssel. Um wieder zu schreiben und zu empfangen, tritt jeder Gruppe mit einem neuen Kopplungscode bei.
+restore-keys = Eine Sicherung enthält keine Schlüssel. Eine Gruppe, die nur diesen Computer hatte, geht weiter, sobald du ihre Handys neu koppelst. Jede andere lässt sich nur lesen, bis du ihr wieder beitrittst.
 restore-choose = Sicherung wählen …
 restore-choose-other = Andere Datei wählen …
 restore-chosen = Die Sicherung
 restore-go = Einspielen
 restore-working = Die Sicherung wird eingespielt …
 restore-done = { $groups } mit { $messages } wiederhergestellt.
+restore-phones = Kopple diese Handys unter „Handys“ neu: { $names }.
 restore-cancelled = Es wurde nichts eingespielt.
 settings-help = Hilfe
 bundle-title = Bericht für Helfende
@@ -2061,9 +2089,6 @@ error-name-empty = Dieses Gerät hat noch keinen Namen
 error-backup-too-many-groups = Es gibt mehr Gruppen, als eine Sicherung fasst
     .why = Sie fasst bis zu { $max } Gruppen.
     .action = Lösche wiederhergestellte Gruppen, die du nicht brauchst. Es wurde nichts geschrieben.
-error-backup-would-replace = Eine Datei dieses Namens gibt es schon
-    .why = Manche Gruppen lassen sich nicht öffnen und würden in dieser Sicherung fehlen, darum ersetzt sie nichts.
-    .action = Wähle einen anderen Namen. Es wurde nichts geschrieben.
 error-clipboard-unavailable = Das konnte nicht kopiert werden
     .why = Die Zwischenablage des Systems hat es nicht angenommen.
     .action = Versuche es erneut. Einen Text kannst du auch markieren und selbst kopieren, eine Datei stattdessen speichern.
@@ -2457,6 +2482,9 @@ error-relay-data-not-writable = Das Relay kann seine Daten nicht schreiben
 error-relay-store-unusable = Das Relay kann seine Daten nicht öffnen
     .why = Die Dateien sind beschädigt, nicht beschreibbar oder von einer neueren Version.
     .action = Schaffe Platz oder aktualisiere Sealpost und schalte das Relay dann wieder ein. Was es aufbewahrt hat, blieb, wie es war.
+error-relay-store-unusable-damaged = Die Daten des Relays sind beschädigt
+    .why = Seine Datei fehlt, ist leer oder verändert.
+    .action = Wähle in den Einstellungen „Auf Schäden prüfen …“ und mache ohne die Datei weiter. Wartende Nachrichten werden dann neu gesendet.
 error-relay-store-unusable-in-use = Dieses Relay läuft bereits
     .why = Ein anderes Programm, etwa „sealpost relay run“, verwendet seine Daten.
     .action = Beende das Programm und schalte das Relay dann wieder ein.
@@ -2623,8 +2651,8 @@ error-storage-full = Die Platte ist voll
     .why = Die Daten der Gruppe brauchen zum Schreiben etwas mehr Platz.
     .action = Schaffe Platz und versuche es noch einmal. Gelöscht wurde nichts.
 error-storage-damaged = Die Daten einer Gruppe lassen sich nicht öffnen
-    .why = Die Datei ist beschädigt oder gehört zu anderen Schlüsseln.
-    .action = Hole sie aus einer Sicherung zurück. Gelöscht wurde nichts.
+    .why = Ihre Datei fehlt, ist leer oder beschädigt.
+    .action = Lege eine gute Kopie zurück, oder spiele eine Sicherung ein. Gelöscht wurde nichts.
 error-storage-in-use = Die Daten der Gruppe sind in Gebrauch
     .why = Ein anderes Programm hat sie offen.
     .action = Schließ das andere Programm. Sealpost versucht es alle paar Sekunden wieder.
@@ -2676,12 +2704,21 @@ error-profile-not-writable-other = Das Datenverzeichnis lässt sich nicht beschr
 error-keychain-unusable = Der Schlüsselbund ist nicht zu benutzen
     .why = Sealpost bewahrt seine Schlüssel darin auf.
     .action = Entsperre oder starte ihn und versuche es noch einmal.
+error-keychain-unusable-damaged = Der Schlüssel dieser Datei fehlt
+    .why = Der Schlüsselbund wurde zurückgesetzt oder ersetzt, oder beide Kopien des Schlüssels sind verloren.
+    .action = Bringe den früheren Schlüsselbund zurück. Mache sonst ohne diese Datei weiter und spiele eine Sicherung ein. Gelöscht wurde nichts.
 error-passphrase-wrong = Diese Passphrase öffnet die Schlüssel nicht
     .why = Es ist nicht die, mit der sie verschlossen wurden.
     .action = Prüfe Großbuchstaben und die Sprache der Tastatur, und versuche es noch einmal.
 error-passphrase-too-short = Diese Passphrase ist zu kurz
     .why = Sie braucht mindestens { $min } Zeichen.
     .action = Mache sie länger; vier oder fünf Wörter sind gut.
+error-passphrase-untypable = Diese Passphrase ließe sich nicht wieder eintippen
+    .why = Sie enthält ein unsichtbares Zeichen, etwa ein geschütztes Leerzeichen oder einen Tabulator.
+    .action = Tippe sie ein, statt sie einzufügen, und benutze nur gewöhnliche Leerzeichen.
+error-passphrase-untypable-edge = Diese Passphrase ließe sich nicht wieder eintippen
+    .why = Sie beginnt oder endet mit einem Leerzeichen, das man leicht übersieht.
+    .action = Entferne dieses Leerzeichen.
 
 ## Fehler: Dateien, Einstellungen, Links
 
@@ -2875,9 +2912,9 @@ issue-send-failed-lost = Ein anderes Gerät hat Nachrichten von diesem verloren
 issue-id-reused = Zwei verschiedene Nachrichten tragen dieselbe Nummer
     .why = Das Gerät des Absenders gibt es zweimal, oder sein Programm hat einen Fehler. Nur die erste Nachricht wurde gezeigt.
     .action = Bitte den Absender, die zweite noch einmal zu senden und nur ein Gerät zu benutzen.
-issue-device-copied = Dieses Gerät läuft zweimal
-    .why = Ein anderes Programm benutzt die Schlüssel dieses Geräts: Sein Profil wurde kopiert. Das Relay gibt jede Nachricht an eines der beiden, so dass beiden welche fehlen können.
-    .action = Beende eines der beiden und lösche sein Profil. Um beide Computer zu benutzen, kopple den zweiten als eigenes Gerät.
+issue-device-copied = Dieses Gerät wird zweimal benutzt
+    .why = Sein Profil wurde kopiert, und beide Kopien benutzen dieselben Schlüssel. Jede Nachricht erreicht nur eine von ihnen.
+    .action = Wähle auf einer von ihnen „Diese Kopie abtrennen …“ oder führe „sealpost separate“ aus. Benutzt du die andere Kopie nicht mehr, lösche stattdessen ihr Profil.
 issue-store-restored = Die Daten dieser Gruppe wurden wiederhergestellt, es können Nachrichten fehlen
     .why = Sie stammen aus einer Sicherung oder Kopie. Die Nachrichten seither fehlen.
     .action = Nach einer Kopie bieten die anderen Geräte an, ihre Nachrichten noch einmal zu senden. Bitte nach einer Sicherung beim erneuten Beitritt um den Verlauf. Beende jede andere Kopie dieses Profils.

@@ -1549,7 +1549,7 @@ phone-waiting = { $count ->
 phone-unconfirmed = The relay lost its data for this phone, and nothing has come from the phone since { $date }. It may have been unpaired there. Open its page; if it asks to be paired, pair it again.
 phone-never-came = Pairing was interrupted on this computer, and the phone hasn’t connected. If it doesn’t within ten minutes, this entry disappears. If its page asks to be paired, pair it again.
 phone-lost = The relay no longer stores anything for this phone. Pair it again, or unpair it.
-phone-unpaired-there = It was unpaired on the phone.
+phone-unpaired-there = It was unpaired on the phone, or comes from a backup. Pair it again to use it.
 phone-broken = This phone was disconnected because its data couldn’t be verified. Pair it again.
 phone-address-gone = It was paired at { $address }, which is no longer this computer’s address. The phone’s browser treats a new address as a new, empty page: pair the phone again, or give this computer its old address back.
 phone-name-gone = It was paired with this computer’s name, which isn’t announced now. Turn on “Announce the relay on this network” under “{ network-card }” in the Relay panel.
@@ -1645,19 +1645,13 @@ locked-about = Your groups stay closed until you unlock it. Meanwhile, messages 
 locked-unlock = Unlock
 keychain-missing = There is no keychain on this computer
     .why = Sealpost keeps its keys in the system keychain, but none is available.
-    .action = Start the keychain service (on Linux, GNOME Keyring or KWallet) and try again.
+    .action = Start the keychain service (on Linux, GNOME Keyring or KWallet). Sealpost then continues by itself.
 keychain-locked = The keychain is locked
     .why = Sealpost’s keys are in it, and it didn’t open.
-    .action = Unlock it with its password, usually the one you log in with, and try again.
+    .action = Unlock it with its password, usually the one you log in with. Sealpost then continues by itself.
 keychain-dismissed = The keychain’s password prompt was closed
     .why = Without the keychain, Sealpost can’t access its keys.
     .action = Try again and enter the password.
-keychain-damaged = This profile’s keys are missing or damaged in the keychain
-    .why = The profile is there, but its item in the keychain is gone or can’t be read.
-    .action = If the keychain was restored or replaced, bring the old one back and try again. Sealpost doesn’t start over with new keys on its own. If the keys are gone for good, quit Sealpost, rename the profile folder and start it again: then you can restore a backup or start afresh.
-keychain-other-profile = The keys in the keychain belong to another profile
-    .why = The data here and the item in the keychain don’t match, as can happen after copying a profile folder.
-    .action = Restore the matching profile folder or keychain, and try again.
 keychain-trying = Checking the keychain…
 keychain-still = Tried again at { $time }, with the same result.
 keychain-use-passphrase = Use a passphrase instead
@@ -1800,7 +1794,7 @@ data-profile = Profile name: { $profile }
 backup-about = A backup contains all of this profile’s groups and messages, encrypted with its own passphrase.
 backup-make = Back up…
 backup-title = Create a backup
-backup-holds = It contains your groups, messages and settings. It contains no keys, so nobody can use it to impersonate you.
+backup-holds = It contains your groups, messages, settings and the names of your phones. It contains no keys, so nobody can use it to impersonate you.
 backup-with-files = Include files and photos
 backup-passphrase = Choose a passphrase for this backup. Without it, nobody can open the backup, not even you.
 backup-choose-place = Choose where to save it…
@@ -1827,6 +1821,39 @@ backup-left-out = { $count ->
     [one] 1 group can’t be opened and wasn’t included.
    *[other] { $count } groups can’t be opened and weren’t included.
 }
+backup-kept = { $reason ->
+    [passphrase] This passphrase doesn’t open the earlier backup of that name.
+    [unreadable] The earlier backup of that name can’t be read.
+    [groups] The earlier backup of that name has a group that this one lacks.
+    [messages] The earlier backup of that name has messages that this one lacks.
+    [phones] The earlier backup of that name has your phones, whose data here is damaged.
+   *[files] The earlier backup of that name has files that this one lacks.
+} It was kept as:
+check = Check for damage…
+check-title = Check for damage
+check-working = Checking every file…
+check-fine = No file in use is damaged.
+check-state = { $state ->
+    [damaged] Damaged or missing
+    [setAside] Set aside
+    [repaired] Repaired from its second copy
+    [kept] Set aside earlier
+   *[foreign] Ignored, because Sealpost didn’t write it
+}
+check-remedy = Quit and put good copies back if you have any. Otherwise continue without these files, which are only renamed, and restore a backup.
+check-set-aside = Continue without them
+separate = Make this copy separate…
+separate-title = Make this copy a device of its own?
+separate-warning = Do this on one copy only. The other one stays in your groups.
+separate-does-keys = This copy erases the keys that both have, its phones and its relay’s data.
+separate-does-unsent = Messages that it hasn’t sent yet are withdrawn.
+separate-does-join = You can then join its groups again, and pair phones with it.
+separate-not-history = Its messages and files stay.
+separate-not-sent = Nothing is sent, so the other copy isn’t affected.
+separate-do = Make it separate
+status-short-separated = Separated
+status-separated = This copy was made a device of its own
+ended-about-separated = You can read its messages. Join again to send and receive.
 backup-cancelled = No backup was saved.
 export = Export messages…
 export-title = Export messages
@@ -1844,13 +1871,14 @@ restore = Restore a backup…
 restore-title = Restore a backup
 restore-first = Have a backup?
 restore-does = The backup’s groups and messages are added alongside your current ones. Nothing already here changes.
-restore-keys = Backups contain no keys, so restored groups are read-only until you choose “Join again” and enter a new code.
+restore-keys = Backups contain no keys. A group that had only this computer goes on, once you pair its phones again. Any other is read-only until you choose “Join again”.
 restore-choose = Choose a backup…
 restore-choose-other = Choose another file…
 restore-chosen = Backup file
 restore-go = Restore
 restore-working = Restoring the backup…
 restore-done = Restored { $groups } with { $messages }.
+restore-phones = Pair these phones again, in Phones: { $names }.
 restore-cancelled = Nothing was restored.
 settings-help = Help
 bundle-title = Support bundle
@@ -2053,9 +2081,6 @@ error-name-empty = The name is empty
 error-backup-too-many-groups = There are more groups than a backup holds
     .why = It holds up to { $max } groups.
     .action = Delete restored groups that you don’t need. Nothing was written.
-error-backup-would-replace = A file with this name already exists
-    .why = Some groups can’t be opened and would be missing from this backup, so it won’t replace that file.
-    .action = Choose another name. Nothing was written.
 error-clipboard-unavailable = That couldn’t be copied
     .why = The system clipboard isn’t available.
     .action = Try again. You can also copy a text by selecting it, and save a file instead.
@@ -2449,6 +2474,9 @@ error-relay-data-not-writable = The relay can’t write its data
 error-relay-store-unusable = The relay can’t open its data
     .why = Its files are damaged, can’t be written, or are from a newer version.
     .action = Free some space or update Sealpost, then turn the relay on again. Its data wasn’t changed.
+error-relay-store-unusable-damaged = The relay’s data is damaged
+    .why = Its file is missing, empty or changed.
+    .action = Choose “Check for damage…” in Settings, and continue without the file. Waiting messages are then sent again.
 error-relay-store-unusable-in-use = This relay is already running
     .why = Another program, such as “sealpost relay run”, is using its data.
     .action = Stop that program, then turn the relay on again.
@@ -2615,8 +2643,8 @@ error-storage-full = The disk is full
     .why = The group’s data needs a little more room to be written.
     .action = Free some space, then try again. Nothing was deleted.
 error-storage-damaged = One group’s data can’t be opened
-    .why = The file is damaged, or needs different keys.
-    .action = Restore it from a backup. Nothing was deleted.
+    .why = Its file is missing, empty or damaged.
+    .action = Put a good copy back, or restore a backup. Nothing was deleted.
 error-storage-in-use = The group’s data is in use
     .why = Another program has it open.
     .action = Close the other program. Sealpost tries again every few seconds.
@@ -2668,12 +2696,21 @@ error-profile-not-writable-other = The data folder can’t be written
 error-keychain-unusable = The keychain can’t be used
     .why = Sealpost keeps its keys in it.
     .action = Unlock or start it, and try again.
+error-keychain-unusable-damaged = This file’s key is missing
+    .why = The keychain was reset or replaced, or both stored copies of the key are lost.
+    .action = Bring the earlier keychain back. Otherwise continue without this file, and restore a backup. Nothing was deleted.
 error-passphrase-wrong = Wrong passphrase
     .why = It doesn’t unlock this profile’s keys.
     .action = Check Caps Lock and your keyboard layout, then try again.
 error-passphrase-too-short = This passphrase is too short
     .why = It needs at least { $min } characters.
     .action = Make it longer; four or five words are good.
+error-passphrase-untypable = This passphrase couldn’t be typed again
+    .why = It contains an invisible character, such as a no-break space or a tab.
+    .action = Type it instead of pasting it, with ordinary spaces only.
+error-passphrase-untypable-edge = This passphrase couldn’t be typed again
+    .why = It begins or ends with a space, which is easily overlooked.
+    .action = Remove that space.
 
 ## Errors: files, settings, links
 
@@ -2867,9 +2904,9 @@ issue-send-failed-lost = Another device has lost messages from this one
 issue-id-reused = Two different messages have the same ID
     .why = There are two copies of the sender’s device, or its program has a bug. Only the first message was shown.
     .action = Ask the sender to send the second one again, and to use one device only.
-issue-device-copied = Two copies of this device are running
-    .why = Another program is using the keys of this device: its profile was copied. The relay hands each message to one or the other, so both may miss some.
-    .action = Stop one of the two and delete its profile. To use both computers, pair the second as a device of its own.
+issue-device-copied = Two copies of this device are in use
+    .why = Its profile was copied, and both copies use the same keys. Each message reaches only one of them.
+    .action = On one of them, choose “Make this copy separate…” or run “sealpost separate”. If you no longer use the other copy, delete its profile instead.
 issue-store-restored = This group’s data was restored, so messages may be missing
     .why = It comes from a backup or a copy, and lacks the messages since that was made.
     .action = After a copy was put back, the other devices offer to send their messages again. After a backup, ask for the history when you join again. Stop any other copy of this profile.

@@ -72,8 +72,8 @@ pub(crate) struct Global {
     /// Folder with the data of all profiles.
     #[arg(long, global = true, value_name = "DIR", env = "SEALPOST_DATA_DIR")]
     pub(crate) data_dir: Option<PathBuf>,
-    /// Profile to use: a device of its own, with its own keys and groups [default: cli, or the
-    /// app's profile if only that exists].
+    /// Profile to use: a device of its own, with its own keys and groups [default: the app's, or
+    /// `cli` if that exists and is in use].
     #[arg(long, global = true, value_name = "NAME", env = "SEALPOST_PROFILE")]
     pub(crate) profile: Option<String>,
     /// Print one JSON object per line.
@@ -156,12 +156,24 @@ pub(crate) enum Command {
     Doctor(Doctor),
     /// Print what was not delivered as promised, or dismiss it.
     Issues(Issues),
-    /// Write all groups with their messages into one file under a passphrase; no keys.
+    /// Write all groups with their messages and files into one file under a passphrase; no keys.
     Backup(Backup),
     /// Bring the groups of a backup back, beside those that are here.
     Restore(Restore),
     /// Print what can be read of the messages, also of a damaged group; changes nothing.
     Export(InGroup),
+    /// Look for damaged files in the profile.
+    Check {
+        /// Rename them and continue without them. Nothing is deleted.
+        #[arg(long)]
+        set_aside: bool,
+    },
+    /// Make this copy of a copied profile a device of its own, which keeps its messages.
+    Separate {
+        /// Do it without asking: for scripts.
+        #[arg(long)]
+        yes: bool,
+    },
     /// Let phones use this computer's groups. The daemon or the app must be running.
     #[command(subcommand)]
     Phone(Phone),
@@ -536,11 +548,14 @@ pub(crate) enum IssuesCommand {
 // Arguments of `backup`.
 #[derive(Args, Debug)]
 pub(crate) struct Backup {
-    /// File to write, in place of an earlier one; `-` writes to the output.
+    /// File to write; `-` writes to the output. An earlier backup is renamed if it has more.
     pub(crate) file: PathBuf,
-    /// Include the contents of the files and photos that this device has.
+    /// Include the contents of the files and photos that this device has, which is the default.
     #[arg(long)]
-    pub(crate) with_files: bool,
+    with_files: bool,
+    /// Include only the names of files and photos.
+    #[arg(long, conflicts_with = "with_files")]
+    pub(crate) without_files: bool,
     #[command(flatten)]
     pub(crate) passphrase: BackupPassphrase,
 }

@@ -2,6 +2,7 @@
 
 mod approval;
 mod backup;
+mod check;
 mod code_relay;
 mod conversation;
 mod doctor;
@@ -78,6 +79,8 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         Command::Backup(backup) => backup::write(cli, backup).await,
         Command::Restore(restore) => backup::restore(cli, restore).await,
         Command::Export(group) => export::run(cli, group).await,
+        Command::Check { set_aside } => check::run(cli, *set_aside).await,
+        Command::Separate { yes } => profile::separate(cli, *yes).await,
         Command::Phone(phone) => phone::run(cli, phone).await,
         Command::Link(link) => link::run(cli, link).await,
         Command::Wormhole(wormhole) => wormhole::run(cli, wormhole).await,
@@ -108,6 +111,8 @@ impl Command {
             | Self::Backup(_)
             | Self::Restore(_)
             | Self::Export(_)
+            | Self::Check { .. }
+            | Self::Separate { .. }
             | Self::Doctor(_)
             | Self::Relay(Relay::Run(_) | Relay::Test(_)) => Mode::Interactive,
             // The spooled input lives in the holder.
@@ -116,9 +121,8 @@ impl Command {
         }
     }
 
-    /// Whether it must not fall back to the app's profile. The app has a relay of its own there.
-    pub(crate) const fn needs_own_profile(&self) -> bool {
-        matches!(self, Self::Init(_) | Self::Relay(Relay::Run(_)))
+    pub(crate) const fn runs_relay(&self) -> bool {
+        matches!(self, Self::Relay(Relay::Run(_)))
     }
 
     /// Whether it ends when nobody reads its output any more.

@@ -70,11 +70,15 @@ impl Failure {
     }
 
     /// What happened, why, and what to do. Each is taken from the window's texts, unless
-    /// `locales/cli/en.ftl` has it under `error-<code>` or `source-<the client's code>`.
+    /// `locales/cli/en.ftl` has it under `error-<code>` or `source-<the client's code>`. All
+    /// damaged files of the profile share `damaged-file`.
     pub(crate) fn sentences(&self) -> [String; 3] {
         let source = self.fields.get("source").and_then(Value::as_str);
         let source = source.unwrap_or_default();
-        let own_keys = [format!("error-{}", self.code), format!("source-{source}")];
+        let mut own_keys = vec![format!("error-{}", self.code), format!("source-{source}")];
+        if self.fields.contains_key("damaged") {
+            own_keys.insert(0, "damaged-file".to_owned());
+        }
         [None, Some("why"), Some("action")].map(|part| {
             let own = (own_keys.iter()).filter_map(|id| texts::find(id, part, &self.fields));
             let shared = (self.shared_keys.iter())
@@ -91,6 +95,11 @@ impl Failure {
     pub(crate) fn what(&self) -> String {
         let [what, ..] = self.sentences();
         what
+    }
+
+    pub(crate) fn why(&self) -> String {
+        let [_, why, _] = self.sentences();
+        why
     }
 
     /// What happened and why, as the cause of something else.
@@ -122,6 +131,9 @@ impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         let mut failure = Self::new(error.row().script_code, error.row().exit);
         failure.shared_keys = error_keys(&error);
+        if error.is_damage() && error.path.is_some() {
+            failure = failure.with("damaged", error.row().exit != Exit::Keys);
+        }
         if error.code == ErrorCode::RelayTestFailed {
             let cause = format!("cause-{}", separate_words(&error.reason, '-'));
             failure.shared_keys.insert(0, cause);

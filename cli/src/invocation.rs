@@ -1,14 +1,15 @@
 //! One run of the program: its profile, its output, and its connection to the profile's holder.
 
+use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use sealpost_client::profile::{self, APP_PROFILE};
 use sealpost_client::rpc::Connection;
 use sealpost_client::{Error, Mode, Setup, view};
 use sealpost_protocol::name;
-use serde_json::json;
+use serde_json::{Value, json};
 use tokio::sync::OnceCell;
 use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
@@ -19,8 +20,9 @@ use crate::open_group::OpenGroup;
 use crate::output::Output;
 use crate::{passphrase, progress};
 
-/// The profile of the command line.
-const DEFAULT_PROFILE: &str = "cli";
+/// How long the keychain may take if nobody can answer its prompt, and if somebody can.
+const KEYCHAIN_TIMEOUT: Duration = Duration::from_secs(3);
+const KEYCHAIN_PROMPT_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How often state that no event reports is read again.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -33,21 +35,20 @@ pub(crate) struct Invocation {
     api: OnceCell<Connection>,
     /// The id of the group that the command works on, once that is known.
     group: OnceLock<String>,
+    /// Why the groups that [`Self::groups`] has left out don't open.
+    skipped: Mutex<Vec<Error>>,
 }
 
 impl Invocation {
     pub(crate) fn new(global: Global, command: &Command, output: Output) -> Self {
         let data_dir = global.data_dir.or_else(profile::default_data_dir);
-        let uses_app = |folder: &Path| {
-            !command.needs_own_profile()
-                && profile::exists(&folder.join(APP_PROFILE))
-                && !profile::is_created(folder, DEFAULT_PROFILE)
-        };
-        let profile = match global.profile {
-            Some(named) => named,
-            None if data_dir.as_deref().is_some_and(uses_app) => APP_PROFILE.to_owned(),
-            None => DEFAULT_PROFILE.to_owned(),
-        };
+        let profile = global.profile.unwrap_or_else(|| {
+            let of_commands = |folder: &Path| profile::of_commands(folder, command.runs_relay());
+            data_dir
+                .as_deref()
+                .map_or(APP_PROFILE, of_commands)
+                .to_owned()
+        });
         // Short codes and the doctor connect without the profile's holder.
         if let Some(folder) = data_dir
             .as_ref()
@@ -62,6 +63,7 @@ impl Invocation {
             mode: command.mode(),
             api: OnceCell::new(),
             group: OnceLock::new(),
+            skipped: Mutex::default(),
         }
     }
 
@@ -71,7 +73,20 @@ impl Invocation {
             .clone()
             .ok_or_else(|| Failure::new("data-dir-unknown", Exit::Data))?;
         profile::check_name(&self.profile)?;
-        Ok(Setup::new(data_dir, self.profile.clone(), self.mode))
+        let mut setup = Setup::new(data_dir, self.profile.clone(), self.mode);
+        if self.mode != Mode::Resident {
+            let (output, is_terminal) = (self.output, std::io::stderr().is_terminal());
+            let timeout = match is_terminal && can_see_prompts() {
+                true => KEYCHAIN_PROMPT_TIMEOUT,
+                false => KEYCHAIN_TIMEOUT,
+            };
+            setup.limit_keychain(timeout, move || {
+                if is_terminal {
+                    output.note("keychain-awaited", &Value::Null);
+                }
+            });
+        }
+        Ok(setup)
     }
 
     /// The connection to the profile. It is made at the first call, so that a command checks its
@@ -119,14 +134,47 @@ impl Invocation {
         Ok(OpenGroup { api, output, id })
     }
 
-    /// The group that the user named, or all.
+    /// The group that the user named, or all that aren't damaged. [`Self::finish`] reports the others.
     pub(crate) async fn groups(
         &self,
         name: Option<&String>,
     ) -> Result<Vec<OpenGroup<'_>>, Failure> {
+        let (groups, skipped) = self.undamaged_groups(name).await?;
+        *self.skipped.lock().unwrap_or_else(PoisonError::into_inner) = skipped;
+        Ok(groups)
+    }
+
+    /// Like [`Self::groups`], but returns the errors of the others.
+    pub(crate) async fn undamaged_groups(
+        &self,
+        name: Option<&String>,
+    ) -> Result<(Vec<OpenGroup<'_>>, Vec<Error>), Failure> {
         if name.is_some() {
-            return Ok(vec![self.group(name).await?]);
+            return Ok((vec![self.group(name).await?], Vec::new()));
         }
+        let (mut groups, mut skipped) = (Vec::new(), Vec::new());
+        for group in self.stored_groups().await? {
+            match group.view().await {
+                Err(error) if error.is_damage() => skipped.push(error),
+                _ => groups.push(group),
+            }
+        }
+        Ok((groups, skipped))
+    }
+
+    /// Reports the damaged groups that the command has left out. The last one is its failure.
+    pub(crate) fn finish(&self) -> Result<(), Failure> {
+        let skipped = self.skipped.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut failures = Vec::from_iter(skipped.iter().cloned().map(Failure::from));
+        let last = failures.pop();
+        failures
+            .iter()
+            .for_each(|failure| self.output.fail(failure));
+        last.map_or(Ok(()), Err)
+    }
+
+    /// All groups, whether or not they open.
+    pub(crate) async fn stored_groups(&self) -> Result<Vec<OpenGroup<'_>>, Failure> {
         let (api, output) = (self.api().await?, self.output);
         Ok(api
             .list_groups()
@@ -155,6 +203,13 @@ impl Invocation {
             api.close().await;
         }
     }
+}
+
+/// Whether the keychain's prompt would appear on the screen in front of this terminal's user.
+fn can_see_prompts() -> bool {
+    let is_set = |variable| std::env::var_os(variable).is_some_and(|value| !value.is_empty());
+    let has_screen = cfg!(target_os = "macos") || is_set("DISPLAY") || is_set("WAYLAND_DISPLAY");
+    has_screen && !is_set("SSH_CONNECTION")
 }
 
 /// Waits for any event, and no longer than [`POLL_INTERVAL`].

@@ -70,7 +70,7 @@ fn run(global: Global, command: &Command, output: Output) -> Result<(), Failure>
     let outcome = runtime.block_on(async {
         let cli = Invocation::new(global, command, output);
         let outcome = match command::run(&cli, command).await {
-            Ok(()) => Ok(()),
+            Ok(()) => cli.finish(),
             Err(failure) => Err(cli.add_end_reason(failure).await),
         };
         // Closing may wait for `send --file -`, which in turn may wait for the end of this output.

@@ -17,10 +17,10 @@ mod storage;
 
 use sealpost_client::ErrorArgument;
 use sealpost_client::view::{
-    AllowedGroup, CohesionView, ConnectReason, DroppedReason, FileItem, GroupStatus, IssueView,
-    JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView, OutsideState, OwnGroups,
-    ReceiptChoice, RelayChangeView, RelayRejection, RelayTestState, RelayTestStepName, SpentCode,
-    StatusReason, WaitingView, WormholeMessage, WormholeSummary,
+    AllowedGroup, CohesionView, ConnectReason, DroppedReason, FileCondition, FileItem, GroupStatus,
+    IssueView, JUNK_CODE, KeptBackup, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView,
+    OutsideState, OwnGroups, ReceiptChoice, RelayChangeView, RelayRejection, RelayTestState,
+    RelayTestStepName, SpentCode, StatusReason, WaitingView, WormholeMessage, WormholeSummary,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -330,11 +330,25 @@ pub(crate) enum Report {
         position: u64,
         names: Vec<String>,
     },
+    /// An earlier backup that was renamed, because the new one couldn't replace it.
+    BackupKept(KeptBackup),
     Restored {
         groups: Vec<u32>,
+        /// Those of `groups` that go on, because they had no other computer.
+        continued: Vec<u32>,
+        phones: Vec<String>,
         messages: u64,
         made_at_ms: u64,
     },
+    CheckedFile {
+        path: String,
+        state: FileCondition,
+        code: Option<String>,
+        why: Option<String>,
+    },
+    /// No file of the profile is damaged, or none any more.
+    Checked,
+    Separated,
     /// A group whose messages follow; `complete` says whether all of them could be read.
     Export {
         number: u32,
@@ -676,6 +690,14 @@ impl Report {
             Self::BackupFiles { bytes, .. } => json!({ "size": size_text(*bytes) }),
             Self::WormholeOffer { item, .. } => json!({ "size": size_text(item.bytes) }),
             Self::BackupMissing { names, .. } => json!({ "names": names.join(", ") }),
+            Self::Restored {
+                groups,
+                continued,
+                phones,
+                ..
+            } => {
+                json!({ "ended": groups.len() - continued.len(), "phone_names": names(phones) })
+            }
             Self::Phone(phone) | Self::PhonePaired(phone) => phone.sharing.text_fields(),
             Self::PhoneDigits { sharing, .. } => sharing.text_fields(),
             Self::PhonePage { names: all, .. } => json!({ "phone_names": names(all) }),

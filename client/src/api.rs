@@ -167,7 +167,7 @@ api! {
         state() -> AppView = { this.client.groups.ensure_all_open().await?; Ok(this.snapshot().await) };
         /// Returns this device's name and the kind of its key store.
         profile() -> ProfileView = {
-            let profile = this.client.context.opened_data()?.0;
+            let profile = this.client.context.opened()?.0;
             Ok(ProfileView { device_name: profile.device_name(), key_store: KeyStoreChoice::of(Some(&profile)) })
         };
         /// Renames this device in all its groups, and for future ones.
@@ -473,6 +473,10 @@ api! {
         forget_group(args: InGroup) -> () = this.client.groups.forget_group(args).await;
         /// Deletes this device's data of a group that has ended.
         delete_group_history(args: InGroup) -> () = this.client.groups.delete_group_history(args).await;
+        /// Opens or verifies every part of the profile, and lists the damaged files. With `setAside`, renames them and continues without them.
+        check_profile(args: CheckProfile) -> Vec<CheckedFile> = this.client.check_profile(args.set_aside).await;
+        /// Makes this copy of a copied profile a separate device: erases the keys that both have, its phones' links and its relay's data, and sends nothing.
+        separate_device() -> () = this.client.separate().await;
         /// Sets the databases of damaged groups aside, and continues without them.
         retire_damaged_groups() -> () = this.client.groups.retire_damaged().await;
         /// Resends the message with the Message ID `id` to the recipients for whom it failed.

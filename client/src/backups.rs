@@ -3,6 +3,7 @@
 //! Each job holds the lifecycle lock, so that no group can close and be left out. A job is
 //! registered as soon as it is requested, so that closing the profile can cancel it.
 
+mod revival;
 mod stream;
 
 use std::path::PathBuf;
@@ -10,31 +11,36 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use sealpost_engine::backup::{
-    self, BackupError, BackupWriter, Contents, Progress, Restored, Written, portable_settings,
+    self, BackupError, BackupWriter, Contents, Progress, Restored, SourceGroup, Written,
+    portable_settings,
 };
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::export::{Export, Scratch, write_text};
 use sealpost_engine::group::{Engine, PAGE_ROWS_MAX};
 use sealpost_engine::keys::KeyStore;
-use sealpost_engine::profile::Profile;
+use sealpost_engine::profile::{KeyStoreKind, Profile, database_path};
 use sealpost_engine::system_rng;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
 use zeroize::Zeroizing;
 
+use self::revival::Revival;
 pub(crate) use self::stream::BackupStreams;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::groups::{Groups, count_file_messages};
+use crate::phones::Phones;
 use crate::profile::passphrase;
-use crate::profile::settings::{PREFERENCES, stored_groups};
+use crate::profile::settings::{DELETED_GROUPS, PREFERENCES};
+use crate::profile::stores::{self, stored_groups};
+use crate::relay::EmbeddedRelay;
 use crate::runtime::{blocking, lock};
 use crate::view::timeline::{
     addressee_names, mark_quotes, message_view, provenance, quoted_positions,
 };
 use crate::view::{
     BackedUp, BackupSummary, DataProgress, DataWork, DataWorkBytes, DataWorkView, ExportView,
-    Exported, ExportedAddressees, MessageView, MissingFiles, RestoredBackup,
+    Exported, ExportedAddressees, KeptBackup, MessageView, MissingFiles, RestoredBackup,
 };
 
 /// How often subscribers see a job's progress.
@@ -43,6 +49,8 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
 pub(crate) struct Backups {
     context: Arc<Context>,
     groups: Arc<Groups>,
+    relay: Arc<EmbeddedRelay>,
+    phones: Arc<Phones>,
     /// The jobs in the order in which they run.
     jobs: Mutex<Vec<Arc<(DataWork, Progress)>>>,
 }
@@ -115,12 +123,19 @@ impl OpenedExport {
 }
 
 impl Backups {
-    pub(crate) fn new(context: Arc<Context>, groups: Arc<Groups>) -> Self {
-        Self {
-            context,
+    pub(crate) fn new(
+        context: &Arc<Context>,
+        groups: Arc<Groups>,
+        relay: Arc<EmbeddedRelay>,
+        phones: Arc<Phones>,
+    ) -> Arc<Self> {
+        Arc::new(Self {
+            context: Arc::clone(context),
             groups,
+            relay,
+            phones,
             jobs: Mutex::default(),
-        }
+        })
     }
 
     /// Writes a backup of all groups that can be opened.
@@ -130,9 +145,11 @@ impl Backups {
         passphrase: &str,
         with_files: bool,
     ) -> Result<BackupSummary, Error> {
-        let (file, passphrase) = (path.display().to_string(), passphrase::prepare(passphrase)?);
+        let (file, forms) = (path.display().to_string(), passphrase::forms(passphrase));
+        let passphrase = passphrase::prepare(passphrase)?;
         let written = self.run_backup(file, with_files, move |writer, _| {
-            writer.write_file(&path, &passphrase, &mut system_rng())
+            let others = Vec::from_iter(forms.iter().skip(1).map(|form| form.as_str()));
+            writer.write_file(&path, &passphrase, &others, &mut system_rng())
         });
         written.await
     }
@@ -153,9 +170,17 @@ impl Backups {
         self.groups.load_all().await?;
         let groups = self.groups.engines();
         let left_out = stored_groups(&profile)?.len().saturating_sub(groups.len());
+        let hosted = self.relay.users(&self.groups);
+        let source = |(id, engine): &(String, Engine)| SourceGroup {
+            id: id.clone(),
+            engine: engine.clone(),
+            is_hosted_here: hosted.contains(id),
+        };
         let contents = Contents {
-            groups: groups.iter().map(|(_, engine)| engine.clone()).collect(),
-            left_out,
+            groups: groups.iter().map(source).collect(),
+            deleted_groups: DELETED_GROUPS.get(&profile),
+            // Damaged links must not keep the messages from being backed up.
+            phones: self.phones.for_backup().await.ok(),
             device_name: profile.device_name(),
             settings: portable_settings(&profile),
             now_ms: self.context.now_ms(),
@@ -166,7 +191,7 @@ impl Backups {
                 transfers.push(self.groups.transfers(group)?);
             }
         } else {
-            without_files = count_file_messages(&contents.groups).await;
+            without_files = count_file_messages(&self.open_engines()).await;
         }
         let runtime = Handle::current();
         let written = job.run(move |progress| {
@@ -208,20 +233,25 @@ impl Backups {
     {
         let job = self.begin(DataWork::Restore);
         let _lifecycle = self.context.lifecycle.lock().await;
-        let unlocked = self.context.opened_data()?;
+        let unlocked = self.context.opened()?;
         let (profile, keys) = unlocked.clone();
+        if profile.key_store().is_none() {
+            profile.set_key_store(KeyStoreKind::Keychain)?;
+        }
         let restored = job.run(move |progress| restore(&profile, &*keys, progress));
         let Some(restored) = restored.await? else {
             return Ok(RestoredBackup::default());
         };
         self.context.apply_preferences(PREFERENCES.get(&unlocked.0));
-        if self.context.is_resident() {
-            for namespace in &restored.groups {
-                // It is stored, and the view says why it doesn't open.
-                let _ = self.groups.load(&unlocked, namespace.clone()).await;
-            }
-        }
-        self.groups.update_stage();
+        stores::note_all(&unlocked.0);
+        let revival = Revival {
+            unlocked: &unlocked,
+            groups: &self.groups,
+            relay: &self.relay,
+            phones: &self.phones,
+            is_resident: self.context.is_resident(),
+        };
+        let (continued, phones) = Box::pin(revival.run(&restored)).await;
         Ok(RestoredBackup {
             ids: restored
                 .groups
@@ -232,6 +262,8 @@ impl Backups {
             is_done: true,
             groups: restored.counts.groups,
             messages: restored.counts.messages,
+            continued,
+            phones,
         })
     }
 
@@ -239,7 +271,7 @@ impl Backups {
     pub(crate) async fn export_text(&self, path: PathBuf) -> Result<Exported, Error> {
         let job = self.begin(DataWork::Export);
         let _lifecycle = self.context.lifecycle.lock().await;
-        let (profile, keys) = self.context.opened_data()?;
+        let (profile, keys) = self.context.opened()?;
         let (groups, now_ms) = (stored_groups(&profile)?, self.context.now_ms());
         let file_messages = count_file_messages(&self.open_engines()).await;
         let file = path.display().to_string();
@@ -272,7 +304,7 @@ impl Backups {
             let live = OpenedExport::Live(Arc::clone(&self.groups), group.to_owned());
             return Ok((view, live));
         }
-        let (profile, keys) = self.context.opened_data()?;
+        let (profile, keys) = self.context.opened()?;
         let namespace = Namespace::parse(group).map_err(|_| ErrorCode::GroupUnknown)?;
         let now_ms = self.context.now_ms();
         blocking(move || {
@@ -281,7 +313,9 @@ impl Backups {
                     .with_word("system", error.kind())
                     .with_reason("scratch")
             })?;
-            let export = Export::read(&profile, &*keys, &namespace, scratch.path(), now_ms)?;
+            let export = Export::read(&profile, &*keys, &namespace, scratch.path(), now_ms);
+            let path = database_path(profile.directory(), &namespace);
+            let export = export.map_err(|error| Error::from(error).in_file(&path))?;
             let view = ExportView {
                 name: export.name.clone(),
                 messages: export.messages,
@@ -347,6 +381,10 @@ fn summary(written: Written, groups: &[(String, Engine)]) -> BackupSummary {
         transfers: written.transfers,
         file_bytes: written.file_bytes,
         missing: missing.collect(),
+        kept: written.kept.map(|kept| KeptBackup {
+            file: kept.path.display().to_string(),
+            reason: kept.reason.code().to_owned(),
+        }),
     }
 }
 

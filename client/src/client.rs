@@ -6,14 +6,17 @@
 //! Invariants:
 //! - A new identity never replaces an existing profile. If the key store is unreadable, start-up
 //!   stops in a [`Stage`] that reports the problem.
+//! - A damaged group, relay or store of links stops nothing else.
 //! - No change is reported before the engine has committed it.
 
 mod addressing;
+mod checking;
 mod clipboard_senders;
 mod device_states;
 mod hosting;
 mod joining;
 mod relays;
+mod separation;
 mod settling;
 mod standing_in;
 mod unlocking;
@@ -37,8 +40,9 @@ use crate::error::Error;
 use crate::groups::Groups;
 use crate::links::LinkStore;
 use crate::phones::Phones;
-use crate::profile::settings::{PREFERENCES, stored_groups};
+use crate::profile::settings::PREFERENCES;
 use crate::profile::setup::Setup;
+use crate::profile::{home, stores};
 use crate::relay::EmbeddedRelay;
 use crate::runtime::blocking;
 use crate::view::event::Event;
@@ -76,19 +80,24 @@ impl Client {
         let groups = Groups::new(Arc::clone(&context));
         let relay = EmbeddedRelay::new(Arc::clone(&context));
         let links = LinkStore::new(Arc::clone(&context));
+        let phones = Phones::new(
+            &context,
+            Arc::clone(&groups),
+            Arc::clone(&relay),
+            Arc::clone(&links),
+        );
         let client = Arc::new(Self {
             wormholes: WormholeStore::new(Arc::clone(&context)),
-            backups: Backups::new(Arc::clone(&context), Arc::clone(&groups)).into(),
+            backups: Backups::new(
+                &context,
+                Arc::clone(&groups),
+                Arc::clone(&relay),
+                Arc::clone(&phones),
+            ),
             codes: Codes::new(
                 Arc::clone(&context),
                 Arc::clone(&groups),
                 Arc::clone(&relay),
-            ),
-            phones: Phones::new(
-                &context,
-                Arc::clone(&groups),
-                Arc::clone(&relay),
-                Arc::clone(&links),
             ),
             readers: Mutex::default(),
             refreshing: tokio::sync::Mutex::default(),
@@ -97,6 +106,7 @@ impl Client {
             groups,
             relay,
             links,
+            phones,
         });
         upkeep::spawn(&client);
         client
@@ -138,13 +148,21 @@ impl Client {
     /// Unlocks the client. In the app and the daemon, this also starts relay, groups and phones.
     pub(crate) async fn open(&self, unlocked: Unlocked) {
         let (profile, keys) = unlocked.clone();
-        let namespaces = match stored_groups(&profile) {
+        let namespaces = match stores::stored_groups(&profile) {
             Ok(namespaces) => namespaces,
             Err(error) => return self.context.set_stage(Stage::Failed(error.into())),
         };
         // Remove the leftovers of an interrupted restore. They are harmless, so ignore a failure.
-        let _ = blocking(move || clear_unfinished(&profile, &*keys).is_ok()).await;
-        self.context.access().keys = Some(Arc::clone(&unlocked.1));
+        let _ = blocking(move || {
+            stores::note_all(&profile);
+            home::follow(&profile);
+            clear_unfinished(&profile, &*keys).is_ok()
+        })
+        .await;
+        {
+            let mut access = self.context.access();
+            (access.keys, access.awaits_keychain) = (Some(Arc::clone(&unlocked.1)), false);
+        }
         self.context.publish(&Event::Unlocked);
         if !self.context.is_resident() {
             return self.context.set_stage(Stage::Open);
@@ -152,14 +170,15 @@ impl Client {
         self.resume_relay(&unlocked).await;
         for namespace in namespaces {
             let opened = self.groups.load(&unlocked, namespace).await;
-            // If the key store fails, close all groups rather than show only some of them.
+            // A keychain that has gone away says nothing about this group, so wait for it.
             if let Some(trouble) = opened.err().and_then(key_trouble) {
                 self.drop_keys(Stage::Keychain(trouble)).await;
+                self.context.access().awaits_keychain = trouble != KeychainTrouble::Dismissed;
                 return self.stop_relay().await;
             }
         }
         self.codes.find_lost_code();
-        self.context.set_stage(self.groups.stage());
+        self.context.set_stage(Stage::Open);
         self.phones.open(&unlocked.0).await;
         self.follow_address().await;
     }
@@ -170,6 +189,7 @@ impl Client {
         {
             let mut access = self.context.access();
             (access.stage, access.keys, access.frozen_view) = (stage, None, None);
+            access.awaits_keychain = false;
         }
         self.context.publish(&Event::Locked);
         self.close_stores().await;
@@ -193,11 +213,9 @@ async fn release(profile: Arc<Profile>) {
 }
 
 fn key_trouble(error: OpenError) -> Option<KeychainTrouble> {
+    use KeyStoreError::{Dismissed, Failed, Locked, Missing};
     match error {
-        OpenError::KeyStore(KeyStoreError::TooNew { .. })
-        | OpenError::Storage(_)
-        | OpenError::StoreTooNew { .. } => None,
-        OpenError::KeyStore(error) => Some(error.into()),
-        OpenError::KeysMissing => Some(KeychainTrouble::Damaged),
+        OpenError::KeyStore(error @ (Missing | Locked | Dismissed | Failed)) => Some(error.into()),
+        _ => None,
     }
 }

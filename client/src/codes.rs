@@ -208,7 +208,7 @@ impl Codes {
     }
 
     fn is_locked(&self) -> bool {
-        self.context.opened_data().is_err()
+        self.context.opened().is_err()
     }
 
     /// Begins to hand something over in the stead of what was before, and looks after it.

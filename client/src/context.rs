@@ -8,8 +8,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
-use sealpost_engine::keys::KeyStore;
-use sealpost_engine::profile::Profile;
+use sealpost_engine::profile::{Profile, ProfileKeys};
 use sealpost_engine::tasks::Tasks;
 use sealpost_engine::transfer::Spool;
 use serde::Serialize;
@@ -34,7 +33,7 @@ pub(crate) enum Stage {
     /// The key file needs its passphrase.
     Passphrase,
     Open,
-    /// The profile, or every group in it, failed to open.
+    /// The profile failed to open.
     Failed(Error),
     /// The program is about to exit.
     Closed,
@@ -48,7 +47,10 @@ pub(crate) struct Access {
     pub(crate) stage_changes: u64,
     pub(crate) profile: Option<Arc<Profile>>,
     /// The key store, or `None` while the client is locked.
-    pub(crate) keys: Option<Arc<dyn KeyStore>>,
+    pub(crate) keys: Option<Arc<ProfileKeys>>,
+    /// Whether the profile opens by itself once the keychain answers. It doesn't if the user has
+    /// locked the app.
+    pub(crate) awaits_keychain: bool,
     pub(crate) preferences: Preferences,
     /// A snapshot that subscribers see while the groups are closed for a change of key store.
     pub(crate) frozen_view: Option<AppView>,
@@ -56,7 +58,7 @@ pub(crate) struct Access {
     pub(crate) upgrade_percent: Option<u8>,
 }
 
-pub(crate) type Unlocked = (Arc<Profile>, Arc<dyn KeyStore>);
+pub(crate) type Unlocked = (Arc<Profile>, Arc<ProfileKeys>);
 
 pub(crate) struct Context {
     pub(crate) setup: Setup,
@@ -148,20 +150,10 @@ impl Context {
 
     /// Returns the profile and its key store. Fails unless the stage is [`Stage::Open`].
     pub(crate) fn opened(&self) -> Result<Unlocked, Error> {
-        match self.stage() {
-            Stage::Open => self.opened_data(),
-            _ => Err(ErrorCode::Closed.into()),
-        }
-    }
-
-    /// Like [`Self::opened`], but also succeeds if the keys are available and no group would open.
-    pub(crate) fn opened_data(&self) -> Result<Unlocked, Error> {
         let access = self.access();
         let unlocked = access.profile.clone().zip(access.keys.clone());
-        let is_open = matches!(access.stage, Stage::Open | Stage::Failed(_));
-        unlocked
-            .filter(|_| is_open)
-            .ok_or_else(|| ErrorCode::Closed.into())
+        let unlocked = unlocked.filter(|_| matches!(access.stage, Stage::Open));
+        unlocked.ok_or_else(|| ErrorCode::Closed.into())
     }
 
     pub(crate) fn preferences(&self) -> Preferences {

@@ -15,6 +15,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
@@ -36,7 +37,7 @@ pub struct Error {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     #[ts(as = "Option<String>", optional)]
     pub reason: String,
-    /// The local file that can't be sent, for display.
+    /// The local file that can't be sent, or the profile's file that is damaged, for display.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[ts(optional)]
     pub path: Option<String>,
@@ -119,7 +120,31 @@ impl Error {
         self.with_word("system", words)
     }
 
-    fn with_path(mut self, path: impl fmt::Display) -> Self {
+    /// Whether a file of the profile is damaged, missing or without its key. Trying again doesn't
+    /// help then, but setting that file aside does.
+    pub fn is_damage(&self) -> bool {
+        let reason = self.reason.as_str();
+        match self.code {
+            ErrorCode::PhonesLost => true,
+            ErrorCode::Storage => reason == "damaged",
+            ErrorCode::KeychainUnusable => {
+                matches!(reason, "damaged" | "keysMissing" | "otherProfile")
+            }
+            ErrorCode::RelayStoreUnusable => matches!(reason, "damaged" | "foreign"),
+            ErrorCode::WormholeProblem => matches!(reason, "keyMissing" | "storage.damaged"),
+            _ => false,
+        }
+    }
+
+    /// Names `file` as the damaged one, if this error [is about damage](Self::is_damage).
+    pub(crate) fn in_file(self, file: &Path) -> Self {
+        match self.is_damage() {
+            true => self.with_path(file.display()),
+            false => self,
+        }
+    }
+
+    pub(crate) fn with_path(mut self, path: impl fmt::Display) -> Self {
         self.path = Some(path.to_string());
         self
     }

@@ -22,6 +22,7 @@ mod issues;
 mod joining;
 mod membership;
 mod names;
+mod new_keys;
 mod opening;
 mod pairing;
 mod preferences;

@@ -3,10 +3,12 @@
 
 use std::sync::Arc;
 
+use sealpost_engine::keys::KeyItemName;
 use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, LinkTrouble,
     Links, LinksError, LinksOptions, PairingOptions, PairingPhase, RelayUrl, SentRow,
 };
+use sealpost_engine::profile::LINKS_DATABASE;
 use sealpost_engine::tasks::{Settled, idle};
 use sealpost_protocol::link::code::PairingCode;
 use sealpost_protocol::link::key::Role;
@@ -15,6 +17,8 @@ use sealpost_protocol::link::payload::PayloadId;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::profile::settings::PHONES;
+use crate::profile::stores;
+use crate::runtime::blocking;
 use crate::view::{
     LinkArrived, LinkBody, LinkMessageIds, LinkPairingView, LinkSent, LinkSummary, LinkView,
     LinksView, NotePassedOver, OnLink, PhonePairingStep, SendLink, SentMessage, read_client_id,
@@ -42,15 +46,20 @@ impl LinkStore {
         if let Some(links) = &*slot {
             return Ok(links.clone());
         }
-        let (profile, key_store) = self.context.opened_data()?;
-        let links = Links::open(LinksOptions {
+        let (profile, key_store) = self.context.opened()?;
+        let path = profile.directory().join(LINKS_DATABASE);
+        let options = LinksOptions {
             directory: profile.directory().to_owned(),
             profile_id: profile.id(),
             key_store,
             clock: Arc::clone(&self.context.setup.clock),
-        })
-        .await
-        .map_err(Error::of_links)?;
+        };
+        let opened = match stores::check(&profile, LINKS_DATABASE) {
+            Ok(()) => Links::open(options).await,
+            Err(fault) => Err(fault.into()),
+        };
+        let links = opened.map_err(|error| Error::of_links(error).in_file(&path))?;
+        stores::note_all(&profile);
         let (mut events, context) = (links.subscribe(), Arc::clone(&self.context));
         self.context.tasks.spawn(async move {
             while idle(events.next()).await.is_some() {
@@ -58,6 +67,22 @@ impl LinkStore {
             }
         });
         Ok(slot.insert(links).clone())
+    }
+
+    /// Whether the profile has ever had a link. One that hasn't needs no store, and no key.
+    pub(crate) fn exists(&self) -> bool {
+        let profile = self.context.profile();
+        profile.is_some_and(|profile| stores::is_expected(&profile, LINKS_DATABASE))
+    }
+
+    /// Gives up a store that doesn't open. The next one starts empty.
+    pub(crate) async fn set_aside(&self) -> Result<(), Error> {
+        let (profile, keys) = self.context.opened()?;
+        blocking(move || {
+            stores::set_aside(&profile, LINKS_DATABASE)?;
+            Ok(keys.set_aside(&KeyItemName::links(&profile.id()))?)
+        })
+        .await?
     }
 
     pub(crate) async fn close(&self) {
@@ -77,7 +102,7 @@ impl LinkStore {
 
     /// Lists the links. Creates no store, and so no key.
     pub(crate) async fn list(&self) -> Result<LinksView, Error> {
-        if !Links::exist(&self.context.setup.directory()) {
+        if !self.exists() {
             return Ok(LinksView::default());
         }
         let links = self.open().await?;
@@ -213,7 +238,7 @@ impl LinkStore {
     pub(crate) async fn find(&self, link: &str) -> Result<(Links, LinkName), Error> {
         let phones = self.context.setting(PHONES);
         let link = phones.link_of(link);
-        let name = LinkName::parse(link).filter(|_| Links::exist(&self.context.setup.directory()));
+        let name = LinkName::parse(link).filter(|_| self.exists());
         let name = name.ok_or(LinksError::UnknownLink)?;
         let links = self.open().await?;
         links.info(&name).ok_or(LinksError::UnknownLink)?;

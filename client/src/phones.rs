@@ -23,6 +23,7 @@ mod notifications;
 mod pairing;
 mod port;
 mod records;
+mod restores;
 mod routes;
 mod transport;
 mod view;
@@ -50,7 +51,7 @@ use crate::groups::{Groups, ListedPhone};
 use crate::links::LinkStore;
 use crate::profile::settings::{PHONES, PhoneSettings, PhonesSettings};
 use crate::relay::EmbeddedRelay;
-use crate::runtime::{blocking, lock};
+use crate::runtime::lock;
 use crate::view::event::{Event, Listener};
 use crate::view::{OfPhone, PhonePairingClosed, PhoneSharingView, RenamePhone, SetPhoneSharing};
 
@@ -97,6 +98,8 @@ struct State {
     notifiers: Notifiers,
     /// How many phones were last found to be paired at an address that is gone.
     cut_off: usize,
+    /// When each phone has last shown that this profile is an older copy.
+    restored: BTreeMap<LinkName, u64>,
 }
 
 /// A message, as an event names it.
@@ -299,26 +302,33 @@ impl Phones {
         let (profile, _) = self.context.opened()?;
         let mut opened = self.make_links(&profile).await;
         if matches!(&opened, Err(error) if error.code == ErrorCode::PhonesLost) {
-            let directory = profile.directory().to_owned();
-            blocking(move || Links::retire(&directory))
-                .await?
-                .map_err(Error::of_links)?;
+            self.store.set_aside().await?;
             opened = self.make_links(&profile).await;
         }
         self.context.changed();
         opened?;
-        self.let_phones_in(&profile).await;
+        self.let_phones_in().await;
         self.port_result()
+    }
+
+    /// Gives up a store of links that doesn't open, and with it all phones. The caller holds the
+    /// lifecycle lock.
+    pub(crate) async fn set_links_aside(&self) -> Result<(), Error> {
+        self.store.set_aside().await?;
+        self.change_phones(|settings| settings.phones.clear())?;
+        self.state().failure = None;
+        self.context.changed();
+        Ok(())
     }
 
     /// Opens the links of the profile, if it has ever had one, and lets its phones in.
     pub(crate) async fn open(&self, profile: &Arc<Profile>) {
         self.state().settings = PHONES.get(profile);
-        if Links::exist(profile.directory()) {
+        if self.store.exists() {
             // What went wrong is shown where the phones are, and keeps nobody from the rest.
             let _ = self.make_links(profile).await;
         }
-        self.let_phones_in(profile).await;
+        self.let_phones_in().await;
     }
 
     /// The links of the profile, which are opened if they aren't yet.

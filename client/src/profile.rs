@@ -1,9 +1,12 @@
 //! Locates and creates profiles.
 
+pub(crate) mod home;
+pub(crate) mod keychain_wait;
 pub(crate) mod keys;
 pub mod passphrase;
 pub(crate) mod settings;
 pub(crate) mod setup;
+pub(crate) mod stores;
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -14,6 +17,7 @@ use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileError};
 use sealpost_protocol::name;
 use zeroize::Zeroizing;
 
+use self::settings::STORES;
 use self::setup::Setup;
 use crate::error::Error;
 use crate::view::KeyStoreChoice;
@@ -21,8 +25,11 @@ use crate::view::KeyStoreChoice;
 /// The name of the data folder, the same as `identifier` in `tauri.conf.json`.
 pub const IDENTIFIER: &str = "app.sealpost.desktop";
 
-/// The profile that the app opens unless another one is named.
+/// The profile that the app and the command line open unless another one is named.
 pub const APP_PROFILE: &str = "default";
+
+/// The profile that the command line of release 0.4 and earlier made for itself.
+const COMMAND_PROFILE: &str = "cli";
 
 /// What a profile's folder can hold before there is a profile.
 const NOT_A_PROFILE: [&str; 2] = ["relay", "lock"];
@@ -76,6 +83,24 @@ pub fn is_created(data_dir: &Path, name: &str) -> bool {
     exists(&data_dir.join(name)) && !is_blank()
 }
 
+/// Chooses the profile of a command that names none. It is the app's, unless the command line has
+/// one of its own that is in use, or the only one.
+pub fn of_commands(data_dir: &Path, runs_relay: bool) -> &'static str {
+    let own = data_dir.join(COMMAND_PROFILE);
+    let (has_relay, is_only) = (
+        own.join("relay").exists(),
+        !exists(&data_dir.join(APP_PROFILE)),
+    );
+    let has_data = || {
+        let is_database = |entry: fs::DirEntry| entry.path().extension() == Some("db".as_ref());
+        let entries = fs::read_dir(&own).into_iter().flatten();
+        has_relay || entries.flatten().any(is_database) || !STORES.peek(&own).is_empty()
+    };
+    let is_own = (has_relay && (runs_relay || is_only))
+        || (exists(&own) && (is_only || has_data()) && is_created(data_dir, COMMAND_PROFILE));
+    if is_own { COMMAND_PROFILE } else { APP_PROFILE }
+}
+
 /// Creates a profile and its key store, unless it has one or another program holds it. Without
 /// a choice the keys go to the keychain, or to a key file where there is none.
 ///
@@ -92,7 +117,18 @@ pub fn create<E: From<Error>>(
         Ok(_) | Err(ProfileError::InUse { .. }) => return Ok(()),
         Err(error) => return Err(Error::from(error).into()),
     };
+    // The window uses the keychain before it records that, and any other store would lack its keys.
+    let has_keys = |entry: fs::DirEntry| {
+        let path = entry.path();
+        path.extension()
+            .is_some_and(|end| end == "keys" || end == "db")
+    };
+    let entries = fs::read_dir(profile.directory()).into_iter().flatten();
+    let is_chosen = !profile.key_file_path().exists() && entries.flatten().any(has_keys);
     let created = match choice {
+        _ if is_chosen => profile
+            .set_key_store(KeyStoreKind::Keychain)
+            .map_err(Error::from),
         Some(KeyStoreChoice::Passphrase) => {
             keys::create_passphrase_file(&profile, &new_passphrase()?).map(drop)
         }

@@ -18,10 +18,10 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
-use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
+use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore as _, KeyStoreError};
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net::authority;
-use sealpost_engine::profile::Profile;
+use sealpost_engine::profile::{Profile, ProfileKeys};
 use sealpost_engine::system_rng;
 use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
@@ -39,6 +39,7 @@ use crate::context::{Context, Unlocked};
 use crate::error::{Error, ErrorCode};
 use crate::groups::{Groups, Holdings};
 use crate::profile::settings::{GROUPS_ON_RELAY_HERE, RELAY, RELAY_OUTSIDE, RelaySettings};
+use crate::profile::stores::{self, RELAY_DATABASE};
 use crate::runtime::{blocking, lock};
 use crate::view::{RelayState, RelayView};
 
@@ -106,9 +107,31 @@ impl EmbeddedRelay {
     /// Loads the relay's key and prepares its store; creates both for a relay that has never run.
     /// Must precede storing its ports, which mark it as one that has run.
     pub(crate) async fn prepare(&self, (profile, keys): &Unlocked) -> Result<NoiseSecret, Error> {
-        let key = load_key(profile, keys, RELAY.get(profile).is_some()).await?;
+        let key_file = ProfileKeys::file_name(&KeyItemName::relay(&profile.id()));
+        let key = load_key(profile, keys, RELAY.get(profile).is_some()).await;
+        let key = key.map_err(|error| error.in_file(&profile.directory().join(key_file)))?;
         self.prepare_access(&key).await?;
         Ok(key)
+    }
+
+    /// Returns the damage to its key or its store that keeps a relay from starting again.
+    pub(crate) async fn find_damage(&self, unlocked: &Unlocked) -> Option<Error> {
+        if RELAY.get(&unlocked.0).is_none() || self.public_key().is_some() {
+            return None;
+        }
+        let found = self
+            .prepare(unlocked)
+            .await
+            .err()
+            .or_else(|| self.view().failure);
+        found.filter(Error::is_damage)
+    }
+
+    /// Renames a damaged store. What waited in it is sent again by its authors.
+    pub(crate) fn set_store_aside(&self, profile: &Profile) -> Result<(), Error> {
+        stores::set_aside(profile, RELAY_DATABASE)?;
+        self.set_phase(Phase::Off);
+        Ok(())
     }
 
     /// Stops the relay. What it stores stays.
@@ -343,7 +366,9 @@ impl EmbeddedRelay {
         let mut options = Options::default();
         options.files = FilesConfig::bundled();
         options.web_sessions = false;
-        Ok(Relay::start_with(config, options, key, Arc::new(SystemClock)).await?)
+        let started = Relay::start_with(config, options, key, Arc::new(SystemClock)).await;
+        started
+            .map_err(|error| Error::from(error).in_file(&profile.directory().join(RELAY_DATABASE)))
     }
 
     /// Every interface, unless invitations are to name this computer's own loopback address.
@@ -370,7 +395,7 @@ impl Holdings for EmbeddedRelay {
 /// served this profile, its key is adopted, so that its groups keep working.
 async fn load_key(
     profile: &Arc<Profile>,
-    keys: &Arc<dyn KeyStore>,
+    keys: &Arc<ProfileKeys>,
     has_run: bool,
 ) -> Result<NoiseSecret, Error> {
     let (id, keys) = (profile.id(), Arc::clone(keys));

@@ -406,8 +406,7 @@ impl Window for RecordedWindow {
 
 impl Keychain for MemoryStore {
     fn check(&self) -> Result<(), KeyStoreError> {
-        let any = sealpost_engine::profile::ProfileId::parse(&"0".repeat(32)).unwrap();
-        self.load(&KeyItemName::relay(&any)).map(drop)
+        self.probe()
     }
 }
 
@@ -481,6 +480,7 @@ impl App {
             clock: Arc::<TestClock>::clone(&clock),
             catalogue: Arc::new(CurrentCatalogue::new(Language::English)),
             on_upgrade: Arc::new(drop),
+            on_keychain_wait: Arc::new(drop),
         };
         change(&mut setup);
         let controller =

@@ -407,6 +407,8 @@ pub enum StatusReason {
     StoreReset,
     /// Its history came out of a backup.
     Restored,
+    /// Its profile was a copy of another, and was made a separate device.
+    Separated,
 }
 
 /// Whether the relay of a group is reached.

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
+use sealpost_engine::keys::KeyItemName;
 use sealpost_engine::link::RelayUrl;
+use sealpost_engine::profile::WORMHOLES_DATABASE;
 use sealpost_engine::wormhole::{
     CODE_LIFE_MS, WormholeInfo, WormholeName, WormholeState, Wormholes, WormholesError,
     WormholesOptions,
@@ -13,6 +15,8 @@ use zeroize::Zeroizing;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::links::name_or_id;
+use crate::profile::stores;
+use crate::runtime::blocking;
 use crate::view::{
     AcknowledgeWormhole, EndWormhole, OnWormhole, OpenWormhole, WormholeMessage, WormholeSummary,
     WormholeText, WormholeView,
@@ -34,6 +38,21 @@ impl WormholeStore {
         }
     }
 
+    fn exists(&self) -> bool {
+        let profile = self.context.profile();
+        profile.is_some_and(|profile| stores::is_expected(&profile, WORMHOLES_DATABASE))
+    }
+
+    /// Gives up a store that doesn't open. The next one starts empty.
+    pub(crate) async fn set_aside(&self) -> Result<(), Error> {
+        let (profile, keys) = self.context.opened()?;
+        blocking(move || {
+            stores::set_aside(&profile, WORMHOLES_DATABASE)?;
+            Ok(keys.set_aside(&KeyItemName::wormholes(&profile.id()))?)
+        })
+        .await?
+    }
+
     pub(crate) async fn close(&self) {
         if let Some(wormholes) = self.wormholes.lock().await.take() {
             wormholes.close().await;
@@ -42,7 +61,7 @@ impl WormholeStore {
 
     /// Lists the wormholes. Creates no store, and so no key.
     pub(crate) async fn list(&self) -> Result<Vec<WormholeView>, Error> {
-        if !Wormholes::exist(&self.context.setup.directory()) {
+        if !self.exists() {
             return Ok(Vec::new());
         }
         let all = self.store().await?.list();
@@ -133,15 +152,20 @@ impl WormholeStore {
         if let Some(wormholes) = &*slot {
             return Ok(wormholes.clone());
         }
-        let (profile, key_store) = self.context.opened_data()?;
-        let wormholes = Wormholes::open(WormholesOptions {
+        let (profile, key_store) = self.context.opened()?;
+        let path = profile.directory().join(WORMHOLES_DATABASE);
+        let options = WormholesOptions {
             directory: profile.directory().to_owned(),
             profile_id: profile.id(),
             key_store,
             clock: Arc::clone(&self.context.setup.clock),
-        })
-        .await
-        .map_err(Error::of_wormholes)?;
+        };
+        let opened = match stores::check(&profile, WORMHOLES_DATABASE) {
+            Ok(()) => Wormholes::open(options).await,
+            Err(fault) => Err(fault.into()),
+        };
+        let wormholes = opened.map_err(|error| Error::of_wormholes(error).in_file(&path))?;
+        stores::note_all(&profile);
         let (mut events, context) = (wormholes.subscribe(), Arc::clone(&self.context));
         tokio::spawn(async move {
             while events.next().await.is_some() {

@@ -1,7 +1,7 @@
 //! Backs a profile up into one encrypted file, and restores it (`docs/wire/backup.md`).
 //!
 //! `seal.rs` encrypts the file, `record.rs` frames its records, `make.rs` and `place.rs` write it,
-//! and `restore.rs` reads it back.
+//! `coverage.rs` compares it with the one that it replaces, and `restore.rs` reads it back.
 //!
 //! A backup never contains a device's keys, so restoring one can't clone a device. Only history and
 //! files are restored: each group is added beside the existing ones, with a new database and new
@@ -10,11 +10,12 @@
 //! Invariants:
 //! - The destination never holds a partial backup. The file is written under a temporary name,
 //!   synced and renamed, and only its owner can read it.
-//! - A backup overwrites only another backup. If it lacks any group, it overwrites nothing.
+//! - A backup overwrites only another backup, and only if nothing in that one is lost by it.
 //! - A restore never changes or removes existing data, and is atomic even if it is interrupted.
 //! - No length field in a file causes an allocation above the maximum record size.
 //! - No error contains a name, a path or a message text.
 
+mod coverage;
 mod make;
 mod place;
 mod record;
@@ -28,11 +29,13 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-pub use self::make::{BackupWriter, Contents, MissingTransfer, Written};
+pub use self::coverage::KeepReason;
+pub use self::make::{BackupWriter, Contents, KeptBackup, MissingTransfer, SourceGroup, Written};
 pub(crate) use self::place::{Place, Unfinished};
 pub(crate) use self::restore::restore_plaintext;
-pub use self::restore::{Restored, clear_unfinished, restore, restore_stream};
+pub use self::restore::{Restored, RestoredGroup, clear_unfinished, restore, restore_stream};
 pub use self::seal::HEAD_BYTES;
+pub use crate::core::backup_record::PhonePart;
 use crate::core::error::{EngineError, StorageFault};
 use crate::keys::KeyStoreError;
 pub use crate::profile::settings::{ShellSettings, portable_settings};
@@ -149,9 +152,6 @@ pub enum BackupError {
     /// A file of that name is there and is no backup.
     #[error("a file that is no backup is in the place")]
     Occupied,
-    /// A file of that name is there, and groups are missing in this backup.
-    #[error("a backup in which groups are missing replaces nothing")]
-    WouldReplaceWhole,
     /// There are more than [`GROUPS_MAX`] groups.
     #[error("more groups than a backup has room for")]
     TooManyGroups,
@@ -200,7 +200,6 @@ impl BackupError {
             Self::Reordered => "backupReordered",
             Self::Appended => "backupAppended",
             Self::Occupied => "occupied",
-            Self::WouldReplaceWhole => "wouldReplaceWhole",
             Self::TooManyGroups => "tooManyGroups",
             Self::Full => "full",
             Self::NotSynced(_) => "notSynced",

@@ -62,6 +62,9 @@ impl Export {
         let item = item.ok_or(OpenError::KeysMissing)?;
         let keys = GroupKeys::decode(&item, &id)?;
         let path = database_path(profile.directory(), namespace);
+        if !crate::db::file::exists(&path)? {
+            return Err(crate::core::error::StorageFault::Damaged.into());
+        }
         let key = keys.database_key();
         let nobody = IdentityId::generate(&mut system_rng());
         let (mut store, is_damaged) = salvage::read_out(&path, key, &nobody, scratch, now_ms)?;

@@ -8,7 +8,7 @@ pub(crate) mod handle;
 mod notices;
 pub(crate) mod store;
 
-pub use self::actor::open::OpenOptions;
+pub use self::actor::open::{OpenOptions, separate};
 pub use self::handle::backlog::MemberBacklog;
 pub use self::handle::outgoing::Unsent;
 pub use self::handle::{Engine, EngineBuilder, LeavingWarning, Versions, versions};

@@ -3,12 +3,13 @@
 //! A [`KeyStore`] holds named [`item`]s. There are three kinds: the OS keychain ([`keychain`]), a
 //! file with or without a passphrase ([`key_file`]), and an in-memory store for tests ([`memory`]).
 //!
-//! The user chooses a profile's store, and there is no fallback to another one. An unreadable key
-//! is reported, never replaced. The kernel keyring isn't used, because a reboot clears it.
+//! The user chooses a profile's store, and there is no fallback to another one. The profile puts
+//! one secret into it, and seals the items under that. An unreadable key is reported, never
+//! replaced. The kernel keyring isn't used, because a reboot clears it.
 //!
 //! Invariants:
 //! - All calls block, so an async caller must run them outside its runtime's worker threads.
-//! - A saved item is durable when [`KeyStore::save`] returns.
+//! - A saved item is durable when [`KeyStore::save`] returns, except in a keychain.
 //! - No error contains an item's name, a path or a key.
 
 pub mod item;
@@ -51,16 +52,25 @@ pub trait KeyStore: Send + Sync + 'static {
     ///
     /// Any [`KeyStoreError`].
     fn remove(&self, name: &KeyItemName) -> Result<(), KeyStoreError>;
+
+    /// Checks, without showing a prompt, whether the store would answer at once.
+    ///
+    /// # Errors
+    ///
+    /// What keeps it from answering.
+    fn probe(&self) -> Result<(), KeyStoreError> {
+        Ok(())
+    }
 }
 
 /// Why a key store operation failed. The error message is safe to log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeyStoreError {
-    /// No keychain is available: the session bus has no Secret Service, or the service has no
-    /// persistent default collection.
-    #[error("there is no keychain on this computer, or it keeps nothing for good")]
+    /// No keychain is available: the session bus has no Secret Service, or this logon has no
+    /// credentials.
+    #[error("there is no keychain on this computer")]
     Missing,
-    /// The keychain is locked and nothing unlocked it.
+    /// The keychain is locked and nothing unlocked it, or it didn't answer in time.
     #[error("the keychain is locked")]
     Locked,
     /// The user dismissed the keychain's unlock prompt.

@@ -87,4 +87,4 @@ pub use self::doctor::test_relay;
 pub use self::group::{Engine, EngineBuilder, OpenError, OpenOptions, Versions, versions};
 pub use self::net::probe::{probe_relay, probe_web_url};
 pub use self::net::relay_info::{RelayInfoError, relay_info};
-pub use self::os::{clock, drive, system_rng, tasks, utc};
+pub use self::os::{clock, drive, home, system_rng, tasks, utc};

@@ -5,9 +5,11 @@ pub mod drive;
 pub(crate) mod drive_call;
 pub(crate) mod durable_file;
 pub(crate) mod fsync;
+pub mod home;
 pub(crate) mod mounts;
 pub(crate) mod mutex;
 pub mod tasks;
+pub(crate) mod twin_file;
 pub mod utc;
 
 pub(crate) type SystemRng = rand_core::UnwrapErr<getrandom::SysRng>;

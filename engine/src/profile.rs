@@ -1,9 +1,10 @@
 //! A profile: the directory that holds one user's data, locked while it is in use.
 //!
 //! This module manages `<data-dir>/<profile>/` (mode 0700), but never opens a database. The
-//! directory contains `lock`, `profile.json` (mode 0600, replaced atomically), one
-//! `trueseal_<namespace>.db` per group, the index `names`, `links.db`, `wormholes.db`, `relay/` for
-//! the embedded relay, and during a restore the staging folders of `backup/restore.rs`.
+//! directory contains `lock`, `profile.json` (mode 0600, with a second copy), one
+//! `trueseal_<namespace>.db` per group, the [sealed keys](ProfileKeys), the index `names`, `links.db`,
+//! `wormholes.db`, `relay/` for the embedded relay, and during a restore the staging folders of
+//! `backup/restore.rs`.
 //!
 //! Invariants:
 //! - Only one process has a profile open. The OS releases the file lock even after a crash.
@@ -11,11 +12,12 @@
 //! - A directory with databases but no `profile.json` is treated as damaged rather than new,
 //!   because a new profile id would make all of its keys inaccessible.
 
+mod keys;
 pub(crate) mod names;
 pub(crate) mod restore;
 pub(crate) mod settings;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
@@ -24,22 +26,27 @@ use std::sync::{Mutex, MutexGuard};
 use rand_core::CryptoRng;
 use serde::{Deserialize, Serialize};
 
+pub use self::keys::{ProfileKeys, RootStore};
 pub use self::names::NameIndex;
 use crate::core::error::StorageFault;
 use crate::core::namespace::Namespace;
 pub use crate::core::profile_id::ProfileId;
 use crate::db;
-use crate::os::{durable_file, mutex, system_rng};
+use crate::os::{durable_file, mutex, system_rng, twin_file};
 
 /// The format of `profile.json` that this version writes.
 const FORMAT: u32 = 1;
 
-/// The maximum size of `profile.json`.
-const RECORD_BYTES_MAX: u64 = 1024 * 1024;
+const RECORD_FILE: &str = "profile.json";
 
-pub(crate) const LINKS_DATABASE: &str = "links.db";
+/// The name of the links' database in a profile's folder.
+pub const LINKS_DATABASE: &str = "links.db";
+
+/// The name of the lasting wormholes' database in a profile's folder.
+pub const WORMHOLES_DATABASE: &str = "wormholes.db";
+
 const FILES_FOLDER: &str = "files";
-const DATABASE_PREFIX: &str = "trueseal_";
+pub(crate) const DATABASE_PREFIX: &str = "trueseal_";
 const DATABASE_SUFFIX: &str = ".db";
 
 /// Which key store a profile uses. The user chooses it, and there is no automatic fallback.
@@ -198,7 +205,7 @@ impl Profile {
         let directory = data_dir.join(name);
         durable_file::create_private_directory(&directory)?;
         let lock = lock(&directory.join("lock"))?;
-        let (id, record) = match read_record(&directory.join("profile.json"))? {
+        let (id, record) = match read_record(&directory)? {
             Some(found) => found,
             None => make_record(&directory)?,
         };
@@ -305,23 +312,39 @@ impl Profile {
         })
     }
 
-    /// The groups of this profile in the order of their creation: one per database.
+    /// The groups of this profile in the order of their creation: one per database, even an empty one.
     ///
     /// # Errors
     ///
     /// [`ProfileError::Io`] when the directory can't be listed.
     pub fn namespaces(&self) -> Result<Vec<Namespace>, ProfileError> {
-        list_namespaces(&self.directory)
+        list_namespaces(&self.directory, false)
     }
 
-    /// Removes a group with a permanently damaged database from [`Self::namespaces`], by appending
-    /// `.damaged-` and a number to the file's name. The group must not be open.
+    /// Sets a permanently damaged database aside, by appending `.damaged-` and a number to its name.
+    /// `file` is its path within the profile's folder. It must not be open.
     ///
     /// # Errors
     ///
-    /// Fails if the file can't be moved aside, in which case it stays in place.
-    pub fn retire_group(&self, namespace: &Namespace) -> Result<(), StorageFault> {
-        db::file::retire(&database_path(self.directory(), namespace))
+    /// Fails if the file can't be renamed.
+    pub fn retire_database(&self, file: &str) -> Result<(), StorageFault> {
+        db::file::retire(&self.directory.join(file))
+    }
+
+    /// Returns the names of the files that were damaged and have been replaced by their second
+    /// copies, and forgets them.
+    #[must_use]
+    pub fn take_repaired(&self) -> Vec<String> {
+        let entries = fs::read_dir(&self.directory)
+            .into_iter()
+            .flatten()
+            .flatten();
+        let repaired = entries.filter_map(|entry| {
+            let name = entry.file_name().into_string().ok()?;
+            let file = name.strip_suffix(twin_file::REPAIRED)?;
+            fs::remove_file(entry.path()).ok().map(|()| file.to_owned())
+        });
+        repaired.collect()
     }
 
     /// Generates the namespace for a new group, without creating its database. Only a counter is
@@ -359,10 +382,21 @@ redacted_debug!(Profile);
 /// The file of the database of `namespace` in the profile directory `directory`.
 #[must_use]
 pub fn database_path(directory: &Path, namespace: &Namespace) -> PathBuf {
-    directory.join(format!(
-        "{DATABASE_PREFIX}{}{DATABASE_SUFFIX}",
-        namespace.as_str()
-    ))
+    directory.join(database_name(namespace))
+}
+
+/// The name of the database of `namespace`.
+#[must_use]
+pub fn database_name(namespace: &Namespace) -> String {
+    format!("{DATABASE_PREFIX}{}{DATABASE_SUFFIX}", namespace.as_str())
+}
+
+/// The namespace whose database is called `name`. A sync client's copy of one has none.
+#[must_use]
+pub fn namespace_of(name: &str) -> Option<Namespace> {
+    let text = name.strip_prefix(DATABASE_PREFIX)?;
+    let namespace = Namespace::parse(text.strip_suffix(DATABASE_SUFFIX)?).ok();
+    namespace.filter(|namespace| !namespace.extends_generated())
 }
 
 /// The folder of a group's file transfers, in the profile's `directory`.
@@ -374,7 +408,10 @@ pub fn files_path(directory: &Path, group: &str) -> PathBuf {
 /// Reads a [setting](Profile::setting) of the profile in `directory` without taking its lock.
 #[must_use]
 pub fn stored_setting(directory: &Path, key: &str) -> Option<serde_json::Value> {
-    let (_, mut record) = read_record(&directory.join("profile.json")).ok()??;
+    let read = |path: &PathBuf| parse_record(&twin_file::read_one(path).ok()??).ok();
+    let (_, mut record) = twin_file::paths(&directory.join(RECORD_FILE))
+        .iter()
+        .find_map(read)?;
     record.settings.remove(key)
 }
 
@@ -409,30 +446,30 @@ fn read_pid(mut file: &File) -> Option<u32> {
     text.trim().parse().ok()
 }
 
-fn read_record(path: &Path) -> Result<Option<(ProfileId, Record)>, ProfileError> {
-    let mut bytes = Vec::new();
-    match File::open(path) {
-        Ok(file) => file.take(RECORD_BYTES_MAX).read_to_end(&mut bytes),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-        Err(error) => Err(error),
-    }
-    .map_err(|error| ProfileError::Io(error.kind()))?;
+fn read_record(directory: &Path) -> Result<Option<(ProfileId, Record)>, ProfileError> {
+    let is_whole = |bytes: &[u8]| !matches!(parse_record(bytes), Err(ProfileError::Damaged));
+    let bytes = twin_file::read(&directory.join(RECORD_FILE), is_whole);
+    let bytes = bytes.map_err(|error| ProfileError::Io(error.kind()))?;
+    bytes.map(|bytes| parse_record(&bytes)).transpose()
+}
+
+fn parse_record(bytes: &[u8]) -> Result<(ProfileId, Record), ProfileError> {
     let RecordFormat { format } =
-        serde_json::from_slice(&bytes).map_err(|_| ProfileError::Damaged)?;
+        serde_json::from_slice(bytes).map_err(|_| ProfileError::Damaged)?;
     if format > FORMAT {
         return Err(ProfileError::TooNew {
             found: format,
             known: FORMAT,
         });
     }
-    let record: Record = serde_json::from_slice(&bytes).map_err(|_| ProfileError::Damaged)?;
+    let record: Record = serde_json::from_slice(bytes).map_err(|_| ProfileError::Damaged)?;
     let id = ProfileId::parse(&record.id).ok_or(ProfileError::Damaged)?;
-    Ok(Some((id, record)))
+    Ok((id, record))
 }
 
 fn make_record(directory: &Path) -> Result<(ProfileId, Record), ProfileError> {
     let has_links = db::file::exists(&directory.join(LINKS_DATABASE)).unwrap_or(true);
-    if !list_namespaces(directory)?.is_empty() || has_links {
+    if !list_namespaces(directory, true)?.is_empty() || has_links {
         return Err(ProfileError::Damaged);
     }
     let id = ProfileId::generate(&mut system_rng());
@@ -451,38 +488,32 @@ fn make_record(directory: &Path) -> Result<(ProfileId, Record), ProfileError> {
 fn write_record(directory: &Path, record: &Record) -> Result<(), ProfileError> {
     let mut bytes = serde_json::to_vec_pretty(record).map_err(|_| ProfileError::Damaged)?;
     bytes.push(b'\n');
-    if bytes.len() as u64 > RECORD_BYTES_MAX {
+    if bytes.len() as u64 > twin_file::BYTES_MAX {
         // `read_record` couldn't read a larger file back.
         return Err(ProfileError::NotWritable(NotWritable::Other(
             io::ErrorKind::FileTooLarge,
         )));
     }
-    Ok(durable_file::replace(
-        &directory.join("profile.json"),
+    Ok(twin_file::write_often(
+        &directory.join(RECORD_FILE),
         &bytes,
     )?)
 }
 
-pub(crate) fn list_namespaces(directory: &Path) -> Result<Vec<Namespace>, ProfileError> {
+/// Lists the groups that have a database, and `with_retired` also those that were set aside.
+pub(crate) fn list_namespaces(
+    directory: &Path,
+    with_retired: bool,
+) -> Result<Vec<Namespace>, ProfileError> {
     let unreadable = |error: io::Error| ProfileError::Io(error.kind());
-    let mut found = Vec::new();
+    let mut found = BTreeSet::new();
     for entry in fs::read_dir(directory).map_err(unreadable)? {
-        let entry = entry.map_err(unreadable)?;
-        let name = entry.file_name();
-        let text = name
-            .to_str()
-            .and_then(|name| name.strip_prefix(DATABASE_PREFIX));
-        let text = text.and_then(|name| name.strip_suffix(DATABASE_SUFFIX));
-        let namespace = text.and_then(|text| Namespace::parse(text).ok());
-        // An empty file was left by an interrupted creation and isn't a group.
-        if let Some(namespace) = namespace
-            && entry.metadata().map_err(unreadable)?.len() > 0
-        {
-            found.push(namespace);
-        }
+        let name = entry.map_err(unreadable)?.file_name();
+        let name = name.to_string_lossy();
+        let retired = name.split_once(".damaged-").filter(|_| with_retired);
+        found.extend(namespace_of(retired.map_or(&name, |(name, _)| name)));
     }
-    found.sort();
-    Ok(found)
+    Ok(found.into_iter().collect())
 }
 
 #[cfg(test)]

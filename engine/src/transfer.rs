@@ -15,6 +15,7 @@ pub mod by_code;
 mod cache;
 pub(crate) mod caller;
 mod changes;
+mod checking;
 mod cleanup;
 mod commands;
 mod connecting;
@@ -60,7 +61,7 @@ mod upload;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64};
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
 
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::name::DeviceName;
@@ -102,6 +103,7 @@ use crate::group::Engine;
 use crate::group::store::Store;
 use crate::group::store::offers::OfferRow;
 use crate::net::timing::{CLEANUP_GRACE, LAST_REQUEST_GRACE};
+use crate::os::home::MovedHome;
 use crate::os::mutex::lock;
 use crate::os::tasks::{Tasks, idle};
 
@@ -178,6 +180,7 @@ redacted_debug!(Transfers);
 struct Group {
     engine: Engine,
     folder: PathBuf,
+    home: OnceLock<MovedHome>,
     /// Weak, because each cached transfer refers to its group.
     cache: Weak<Cache>,
     on_change: Box<dyn Fn(u64) + Send + Sync>,
@@ -245,6 +248,7 @@ impl Transfers {
         let group = Group {
             engine,
             folder,
+            home: OnceLock::new(),
             cache: Arc::downgrade(&cache),
             on_change: Box::new(on_change),
             changes: watch::Sender::default(),
@@ -386,7 +390,19 @@ impl Transfers {
     }
 }
 
+impl Transfers {
+    /// Makes the stored paths of saved and sent files follow a home folder that has moved. Call it
+    /// before any transfer is used.
+    pub fn follow_home(&self, home: MovedHome) {
+        self.group.home.get_or_init(|| home);
+    }
+}
+
 impl Group {
+    fn home(&self) -> &MovedHome {
+        self.home.get_or_init(MovedHome::default)
+    }
+
     /// Reads or writes the group's store on its actor. A write is durable on return, and must not
     /// touch rows that the state machine reads.
     async fn store<T: Send + 'static>(

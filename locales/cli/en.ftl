@@ -185,6 +185,7 @@ question-digits = Does the other device show the same six digits?
 question-files = Accept and save it?
 question-forget = Stop notifying the others? Those who don't know yet will keep listing this device.
 question-forget-destroying = Stop notifying the others that the group has ended? Those who don't know yet will keep using it.
+question-separate = Make this copy a device of its own? It keeps its messages, but erases the keys that it shares with the other copy, its phones, links and relay data, and whatever it hasn't sent yet. Do this on one copy only.
 question-leave = Leave this group? Only another member can admit this device again.
 question-leave_soon = A device was admitted only minutes ago. If another member leaves now too, the devices that the two admitted never learn of each other. It is safer to wait ten minutes. Leave anyway? Only another member can admit this device again.
 question-likely_code = Use that instead of the code as you typed it?
@@ -213,7 +214,7 @@ prompt-again = The same passphrase again:
 
 note-saved-and-changed = Transfer { $position } was saved here before, and its files have since been changed or removed. `sealpost save { $position }` saves it again.
 note-already-saved = Transfer { $position } was saved here before. Nothing was written.
-note-backup-without-files = The contents of files are not included, only their names ({ message-count }). `--with-files` includes them.
+note-backup-without-files = The contents of files are not included, only their names ({ message-count }). Leave `--without-files` out to include them.
 note-join-adds-group = The inviting device is not known from any restored group, so this adds a new group. To continue a restored one instead, use `sealpost join INVITATION --group NAME`.
 note-join-continues = This continues the restored group { $name }.
 note-code-as-typed = The code is used exactly as it was given. If it fails, the sender's code was probably { $code }.
@@ -275,6 +276,8 @@ note-phones-off = Phones can't connect to this computer, because its relay or it
 note-push-answer = The push service answered with status { $answer }.
 note-ntfy-answer = The ntfy server answered with status { $answer }.
 note-plain = { $cause }
+note-keychain-awaited = Waiting for the keychain. Its password prompt is on this computer's screen.
+note-daemon-awaits-keychain = { $cause } The daemon waits, and continues as soon as the keychain is available.
 note-rejected = { $cause } { $action }
 note-save-folder = { $cause } { $action }
 note-approving = Approving these addresses for the relay on { $name }. They may be in a private network:{ $unapproved }
@@ -830,10 +833,36 @@ report-backup = The backup is written: { $groups ->
     }, { message-count }. Nobody can open it without its passphrase, not even you.
 report-backup-files = It has the files of { message-count } ({ $size }).
 report-backup-missing = Not included: { $names } ({ $group_name }, position { $position })
+report-backup-kept = The earlier backup is now { $file }, because { $reason ->
+        [passphrase] this passphrase doesn't open it
+        [unreadable] it can't be read
+        [groups] it has a group that the new one lacks
+        [messages] it has messages that the new one lacks
+        [phones] it has the phones, whose data here is damaged
+       *[files] it has files that the new one lacks
+    }.
 report-restored = The backup of { $made_at_ms } is restored: { $groups_count ->
         [one] 1 group
        *[other] { $groups_count } groups
-    }, { message-count }; in `group list`: { $groups }. To continue a group, ask a member for an invitation and run `sealpost join` with it.
+    }, { message-count }; in `group list`: { $groups }.{ $continued_count ->
+        [0] {""}
+       *[other] {" "}You can write again in: { $continued }.
+    }{ $ended ->
+        [0] {""}
+       *[other] {" "}To continue a group with other computers, ask a member for an invitation and run `sealpost join` with it.
+    }{ $phones_count ->
+        [0] {""}
+       *[other] {" "}Start `sealpost daemon` or the app, and pair each phone with `sealpost phone pair --again NAME`: { $phone_names }.
+    }
+report-checked-file = { $state ->
+        [damaged] Damaged: { $path }. { $why }
+        [setAside] Set aside: { $path }. { $why }
+        [repaired] Repaired from its second copy: { $path }. There is nothing to do.
+        [kept] Set aside earlier: { $path }. Delete it when you no longer need it.
+       *[foreign] Ignored, because Sealpost didn't write it: { $path }. Delete it, or give it the name of the file that it should replace.
+    }
+report-checked = No file in use is damaged.
+report-separated = This copy is now a device of its own. Join its groups again with `sealpost join`, and pair its phones again.
 report-export = { $number }  { $name }  { message-count }{ $complete ->
         [no] ; the rest can no longer be read
        *[yes] {""}
@@ -1241,8 +1270,26 @@ error-profile-in-use = The profile { $profile } is in use.
     .action = Close that program, or use another profile with --profile. { -unchanged }
 error-profile-name =
     .action = Choose another name with --profile.
+damaged-file = { $damaged ->
+        [yes] A file of the profile is damaged: { $path }
+       *[no] A file of the profile can't be opened without its key: { $path }
+    }
+    .why = { $damaged ->
+            [yes] It is missing, empty, cut short or changed.
+           *[no] The keychain or the key file lacks the profile's secret, or both sealed copies of this key are lost.
+        }
+    .action = { $damaged ->
+            [yes] Put a good copy back.
+           *[no] Bring the earlier keychain or key files back.
+        } Otherwise run `sealpost check --set-aside`, which deletes nothing, and restore a backup.
+error-files-damaged = { $count ->
+        [one] 1 file of the profile is damaged.
+       *[other] { $count } files of the profile are damaged.
+    }
+    .why = Each is named above.
+    .action = Put good copies back. Otherwise run `sealpost check --set-aside`, which deletes nothing, and restore a backup.
 error-profile-damaged =
-    .why = Its profile.json can't be parsed, or is missing while groups are there.
+    .why = Both profile.json and profile.json.copy are unreadable, or are missing while groups are there.
 error-profile-unreadable = The profile can't be read.
     .why = { system-says }
     .action = Check the permissions of the data directory. { -unchanged }
@@ -1265,11 +1312,11 @@ error-key-store-chosen = The profile { $profile } already keeps its keys elsewhe
     .why = The key store is chosen once.
     .action = Leave out --key-store, or create another profile with --profile. { -unchanged }
 error-keychain-missing = There is no keychain.
-    .why = No Secret Service answers here, or it stores nothing permanently.
+    .why = No Secret Service answers here, or this logon has no Credential Manager.
     .action = Start a Secret Service, or create a profile with a key file: `sealpost init --profile NAME --key-store passphrase`.
 error-keychain-locked = The keychain is locked.
-    .why = It can't be unlocked from here.
-    .action = Unlock it and try again. { -unchanged }
+    .why = It can't be unlocked from here, or nobody answered its prompt in time.
+    .action = Unlock it and try again. A new profile can use a key file instead: `sealpost init --key-store passphrase`. { -unchanged }
 error-keychain-dismissed = The keychain was not unlocked.
     .why = Its password prompt was dismissed.
     .action = Try again and unlock it. { -unchanged }
@@ -1277,8 +1324,8 @@ error-keychain-failed = The keychain failed.
     .why = It gave no reason.
     .action = Try again, and check whether other programs can use it.
 error-keys-damaged = The stored keys are damaged.
-    .why = They differ from what was written.
-    .action = Restore the keychain or the key file from a backup. No new keys were made.
+    .why = Both `keys` and `keys.copy` in the profile's folder differ from what was written.
+    .action = Put a good copy of either back. Otherwise rename the folder and restore a backup. No new keys were made.
 error-keys-missing = The keys of this group are gone.
     .why = Its data is here, but the keychain or the key file has no keys for it.
     .action = Restore the keychain or the key file from a backup. No new keys were made.
@@ -1740,6 +1787,7 @@ error-group-ended = This device is no longer in the group.
             [groupFull] { error-join-group-full.why }
             [storeReset] The group's data on this device was reset.
             [restored] The group was restored from a backup, which holds no membership.
+            [separated] This copy of the profile was made a device of its own.
            *[removed] Another device removed it.
         }
     .action = { $reason ->

@@ -30,6 +30,7 @@ mod clock;
 pub mod devices;
 #[cfg(target_os = "linux")]
 pub mod disk;
+pub mod keys;
 pub mod locks;
 mod log;
 mod relay;

@@ -31,6 +31,7 @@ const endedKeys: Record<StatusReason, string> = {
   left: "status-left",
   removed: "status-removed",
   restored: "status-restored",
+  separated: "status-separated",
   storeReset: "status-store-reset",
 };
 
@@ -44,6 +45,7 @@ const endedShortKeys: Record<StatusReason, string> = {
   left: "status-short-left",
   removed: "status-short-removed",
   restored: "status-short-restored",
+  separated: "status-short-separated",
   storeReset: "status-short-store-reset",
 };
 
@@ -56,6 +58,7 @@ const endedAboutKeys: Record<StatusReason, string> = {
   left: "ended-about-left",
   removed: "ended-about-removed",
   restored: "ended-about-restored",
+  separated: "ended-about-separated",
   storeReset: "ended-about-store-reset",
 };
 

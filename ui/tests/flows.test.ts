@@ -235,14 +235,14 @@ describe("a group that is damaged", () => {
 describe("the keys", () => {
   itFull("have words and a way on for each trouble of the keychain", async () => {
     const titles = new Set<string>();
-    for (const kind of ["missing", "locked", "dismissed", "damaged", "otherProfile"]) {
+    for (const kind of ["missing", "locked", "dismissed"]) {
       const page = await open(`?scene=keychain:${kind}`);
       titles.add(await at(page, "keychain-trouble").innerText());
       await at(page, "try-keychain-again").click();
       await page.getByText("with the same result").waitFor();
       expect(await at(page, "use-passphrase").count()).toBe(kind === "missing" || kind === "dismissed" ? 1 : 0);
     }
-    expect(titles.size).toBe(5);
+    expect(titles.size).toBe(3);
   });
 
   it("lie behind a passphrase if that was chosen", async () => {

@@ -28,6 +28,8 @@ const refused = (code: AppErrorCode, args: Record<string, string | number> = {})
 export const backupScenes: Record<string, Scene> = {
   "backup": { address: "", gate: "light", go: settings("backup") },
   "backup-german": { address: "?lang=de", go: settings("backup") },
+  "check": { address: "", gate: "light", go: after(settings("check"), shows("check-set-aside")) },
+  "separate": { address: "", go: press("issues", "issue-separate") },
   "backup-working": { address: "", go: after(held, settings("backup"), newPassphrase, progressed) },
   "backup-done": { address: "", go: after(settings("backup"), newPassphrase, shows("backup-done")) },
   "backup-left-out": { address: "", isVariant: true, go: after(async (page) => sample(page, (app) => void (app.leftOut = 2)), settings("backup"), newPassphrase, shows("backup-left-out")) },

@@ -27,7 +27,10 @@ const TASKS: [(&str, &[&str]); 8] = [
         "Connections",
         &["status", "doctor", "issues", "relays", "relay", "proxy"],
     ),
-    ("Backups", &["backup", "restore", "export"]),
+    (
+        "Backups and repairs",
+        &["backup", "restore", "export", "check", "separate"],
+    ),
     ("Shell", &["completions", "man"]),
 ];
 

@@ -27,7 +27,7 @@ pub(super) async fn write(cli: &Invocation, backup: &Backup) -> Result<(), Failu
     if is_piped {
         stream::refuse_terminal(&std::io::stdout())?;
     }
-    let groups = cli.groups(None).await?;
+    let groups = cli.stored_groups().await?;
     let passphrase = BACKUP.choose(backup.passphrase.passphrase_file.as_deref())?;
     for group in groups {
         if let Err(error) = group.view().await {
@@ -38,7 +38,7 @@ pub(super) async fn write(cli: &Invocation, backup: &Backup) -> Result<(), Failu
     let summary = follow(api, make(api, backup, &passphrase), cli.output).await?;
     let written = &summary.backup;
     written.file.as_ref().ok_or_else(cancelled)?;
-    for report in reports(&summary, backup.with_files) {
+    for report in reports(&summary, !backup.without_files) {
         // A piped backup occupies the output.
         match (is_piped, cli.output.json) {
             (true, true) => print_status(&to_json(&report)),
@@ -46,7 +46,7 @@ pub(super) async fn write(cli: &Invocation, backup: &Backup) -> Result<(), Failu
             (false, _) => cli.output.print(report)?,
         }
     }
-    if !backup.with_files && written.file_messages > 0 {
+    if backup.without_files && written.file_messages > 0 {
         let fields = json!({ "messages": written.file_messages });
         cli.output
             .note_as("files-not-included", "backup-without-files", &fields);
@@ -63,7 +63,7 @@ async fn make(
     passphrase: &str,
 ) -> Result<view::BackupSummary, Failure> {
     if is_stream(&backup.file) {
-        return stream::write(api, passphrase, backup.with_files).await;
+        return stream::write(api, passphrase, !backup.without_files).await;
     }
     let path = std::path::absolute(&backup.file).unwrap_or_else(|_| backup.file.clone());
     if let Some(folder) = path.parent().filter(|folder| folder.is_dir())
@@ -72,7 +72,7 @@ async fn make(
         let failure = Failure::new("backup-out-of-reach", Exit::Data);
         return Err(failure.with("path", path.to_string_lossy()));
     }
-    let (file, with_files) = (file(path, passphrase), backup.with_files);
+    let (file, with_files) = (file(path, passphrase), !backup.without_files);
     Ok(api
         .create_backup(view::CreateBackup { file, with_files })
         .await?)
@@ -93,11 +93,13 @@ fn reports(summary: &view::BackupSummary, with_files: bool) -> Vec<Report> {
         position: files.position,
         names: files.names.clone(),
     }));
+    reports.extend(summary.kept.clone().map(Report::BackupKept));
     reports
 }
 
 pub(super) async fn restore(cli: &Invocation, restore: &Restore) -> Result<(), Failure> {
     let passphrase_file = restore.passphrase.passphrase_file.as_deref();
+    super::profile::create_unnamed(cli)?;
     let restored = match stream::is_pipe(&restore.file) {
         true => stream::restore(cli, &restore.file, passphrase_file).await?,
         false => restore_file(cli, &restore.file, passphrase_file).await?,
@@ -105,13 +107,11 @@ pub(super) async fn restore(cli: &Invocation, restore: &Restore) -> Result<(), F
     if !restored.is_done {
         return Err(cancelled());
     }
-    let groups = restored
-        .ids
-        .iter()
-        .filter_map(|id| GroupView::number(id))
-        .collect();
+    let numbers = |ids: &[String]| ids.iter().filter_map(|id| GroupView::number(id)).collect();
     cli.output.print(Report::Restored {
-        groups,
+        groups: numbers(&restored.ids),
+        continued: numbers(&restored.continued),
+        phones: restored.phones,
         messages: restored.messages,
         made_at_ms: restored.made_at_ms,
     })

@@ -130,7 +130,7 @@ async fn begin<'a>(
 /// The join that isn't finished: not admitted yet, or its words not compared.
 async fn find_waiting<'a>(cli: &'a Invocation, args: &Join) -> Result<OpenGroup<'a>, Failure> {
     let mut waiting = Vec::new();
-    for group in cli.groups(args.group.as_ref()).await? {
+    for group in cli.undamaged_groups(args.group.as_ref()).await?.0 {
         let view = group.view().await?;
         if view.status == GroupStatus::PendingJoin || view.join.is_some() {
             waiting.push(group);

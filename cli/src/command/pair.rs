@@ -53,7 +53,7 @@ pub(super) async fn run(cli: &Invocation, args: &Pair) -> Result<(), Failure> {
     if args.cancel {
         // A `pair` that was killed has left its invitation open in the holder, if there is one.
         if !withdraw(&folder).await? && socket_path(&folder).exists() {
-            for group in cli.groups(args.group.group.as_ref()).await? {
+            for group in cli.undamaged_groups(args.group.group.as_ref()).await?.0 {
                 group.api.cancel_pairing(group.args()).await?;
             }
         }

@@ -1,4 +1,6 @@
-//! `init`, `rename`, `receipts` and `daemon`: the commands about a whole profile.
+//! `init`, `rename`, `receipts`, `separate` and `daemon`: the commands about a whole profile.
+
+use std::sync::Arc;
 
 use sealpost_client::rpc::socket_path;
 use sealpost_client::{Setup, view};
@@ -8,6 +10,7 @@ use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
 use crate::invocation::Invocation;
 use crate::passphrase::KEY_FILE;
+use crate::question::Question;
 use crate::report::Report;
 
 pub(super) async fn init(cli: &Invocation, init: &Init) -> Result<(), Failure> {
@@ -44,6 +47,19 @@ pub(super) async fn init(cli: &Invocation, init: &Init) -> Result<(), Failure> {
     })
 }
 
+/// Creates the profile if there is none, and leaves its name to a backup.
+pub(super) fn create_unnamed(cli: &Invocation) -> Result<(), Failure> {
+    sealpost_client::profile::create(&cli.setup()?, None, || KEY_FILE.choose(None))
+}
+
+pub(super) async fn separate(cli: &Invocation, yes: bool) -> Result<(), Failure> {
+    Question::new("separate")
+        .confirm(yes, &mut None, cli.output)
+        .await?;
+    cli.api().await?.separate_device().await?;
+    cli.output.print(Report::Separated)
+}
+
 pub(super) async fn rename(cli: &Invocation, name: &str) -> Result<(), Failure> {
     let (api, name) = (cli.api().await?, name.to_owned());
     api.rename_device(view::SetDeviceName { name }).await?;
@@ -77,8 +93,15 @@ async fn flush_all(cli: &Invocation) -> Result<bool, Failure> {
 }
 
 pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failure> {
+    let output = cli.output;
     let setup = Setup {
         relay_host: daemon.relay_host.clone(),
+        on_keychain_wait: Arc::new(move |error| {
+            output.warn(&error.into(), "daemon-awaits-keychain");
+            // Otherwise systemd would end a daemon that has waited for 90 s.
+            #[cfg(target_os = "linux")]
+            let _ = notify_ready();
+        }),
         ..cli.setup()?
     };
     let socket = socket_path(&setup.directory()).display().to_string();
@@ -101,7 +124,12 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
         .into_iter()
         .flatten()
     {
-        cli.output.warn(&error.into(), "plain");
+        let id = if error.is_damage() {
+            "rejected"
+        } else {
+            "plain"
+        };
+        cli.output.warn(&error.into(), id);
     }
     cli.output.print(Report::DaemonRunning {
         profile: cli.profile.clone(),

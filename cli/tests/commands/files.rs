@@ -431,7 +431,13 @@ fn long_text_export_and_backup_point_to_files() {
 
     pair.send(&pair.file("a.txt", "x"));
     let passphrase = pair.file("passphrase", "four plain words");
-    let backup = ["backup", &pair.text("b"), "--passphrase-file", &passphrase];
+    let backup = [
+        "backup",
+        &pair.text("b"),
+        "--without-files",
+        "--passphrase-file",
+        &passphrase,
+    ];
     for arguments in [&["export"][..], &backup] {
         let notes = pair.run("host", arguments).errors;
         assert!(

@@ -369,7 +369,7 @@ fn holder_and_caller_may_name_the_folder_differently() {
 }
 
 #[test]
-fn the_apps_profile_is_used_until_init_makes_one() {
+fn the_apps_profile_is_used_also_after_init() {
     let folder = tempfile::tempdir().unwrap();
     let (_relay, address) = relay(folder.path());
     init(folder.path(), "default");
@@ -388,7 +388,8 @@ fn the_apps_profile_is_used_until_init_makes_one() {
     assert!(!failed.output().unwrap().status.success());
     assert!(run(&["group", "list"]).contains("Of the app"));
     run(&["init", "--key-store", "file"]);
-    assert!(!run(&["group", "list"]).contains("Of the app"));
+    assert!(run(&["group", "list"]).contains("Of the app"));
+    assert!(!folder.path().join("cli").exists());
 }
 
 #[cfg(unix)]

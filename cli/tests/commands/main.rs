@@ -19,6 +19,7 @@ mod leaving_this_computer;
 mod link;
 mod link_bad_input;
 mod lossy_proxy;
+mod nightly;
 mod own_relay;
 mod private_relay;
 mod program;

@@ -11,7 +11,7 @@ use sealpost_client::view::{
 use sealpost_client::{Error, Mode, Setup, profile};
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::discovery::Discovery;
-use sealpost_engine::keys::{GroupKeys, KeyFileStore, KeyItemName, KeyStore as _};
+use sealpost_engine::keys::{GroupKeys, KeyItemName, KeyStore as _};
 use sealpost_engine::profile::{Profile, database_path};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_testkit::TestClock;
@@ -69,9 +69,7 @@ impl Device {
         let profile = Profile::open(&self.setup.data_dir, &self.setup.profile).unwrap();
         let namespace = Namespace::parse(&group).unwrap();
         let name = KeyItemName::group(&profile.id(), &namespace);
-        let item = KeyFileStore::open(&profile.key_file_path())
-            .unwrap()
-            .load(&name);
+        let item = sealpost_testkit::keys::of(&profile).unwrap().load(&name);
         let keys = GroupKeys::decode(&item.unwrap().unwrap(), &profile.id()).unwrap();
         let database = database_path(profile.directory(), &namespace);
         self.prekeys = Some(RecordedPrekeys::start(database, *keys.database_key()));

@@ -185,12 +185,13 @@ impl Session {
         let upgrade_percent = context.access().upgrade_percent;
         let (network, found) =
             self.relay_list(|list| (list.view(context, relay.public_key()), list.found(context)));
+        let failure = groups.failure();
         AppView {
-            screen: screen(&stage, views.is_empty()),
+            screen: screen(&stage, views.is_empty(), failure.is_some()),
             keychain: keychain_view(&stage, profile),
             failure: match stage {
                 Stage::Failed(error) => Some(error),
-                _ => groups.failure(),
+                _ => failure,
             },
             device_name: profile.and_then(Profile::device_name).unwrap_or_default(),
             suggested_device_name: context.setup.suggested_device_name.clone(),
@@ -210,7 +211,7 @@ impl Session {
             settings: settings_view(context),
             destination: None,
             data_work: backups.progress().map(|progress| progress.work),
-            is_data_open: context.opened_data().is_ok(),
+            is_data_open: context.opened().is_ok(),
             phone_settings: phones.settings_view().ok(),
             code_details: Some(codes.details()).filter(|all| *all != CodeDetails::default()),
             keep_once: context.setting(KEEP_ONCE),
@@ -220,11 +221,12 @@ impl Session {
     }
 }
 
-fn screen(stage: &Stage, without_groups: bool) -> Screen {
+fn screen(stage: &Stage, without_groups: bool, has_failure: bool) -> Screen {
     match stage {
         Stage::Starting | Stage::Closed => Screen::Starting,
         Stage::Keychain(_) => Screen::Keychain,
         Stage::Passphrase => Screen::Passphrase,
+        Stage::Open if without_groups && has_failure => Screen::Failed,
         Stage::Open if without_groups => Screen::FirstStart,
         Stage::Open => Screen::Ready,
         Stage::Failed(_) => Screen::Failed,

@@ -92,6 +92,11 @@ impl Client {
     /// `docs/relay/backup-and-upgrade.md`.
     pub(crate) async fn replace_relay_key(&self) -> Result<String, Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
+        self.renew_relay_key().await
+    }
+
+    /// [`Self::replace_relay_key`] for a caller that holds the lifecycle lock.
+    pub(super) async fn renew_relay_key(&self) -> Result<String, Error> {
         let unlocked = self.context.opened()?;
         let never_ran = || Error::new(ErrorCode::RelayNeeded).with_reason("neverRan");
         let ports = RELAY.get(&unlocked.0).ok_or_else(never_ran)?;
@@ -339,7 +344,7 @@ impl Client {
             for (_, engine) in self.groups.engines() {
                 engine.reconnect();
             }
-            self.phones.let_phones_in(&unlocked.0).await;
+            self.phones.let_phones_in().await;
         }
         Ok(())
     }

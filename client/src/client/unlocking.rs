@@ -1,25 +1,88 @@
 //! Unlocking and locking the profile, and moving its keys to another store.
 
-use std::fs;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
-use sealpost_engine::keys::{KeyStore, PassphraseFileStore};
-use sealpost_engine::profile::{KeyStoreKind, Profile};
+use sealpost_engine::keys::{PassphraseFileStore, key_file};
+use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileKeys, RootStore};
+use tokio::time::sleep;
 
 use super::Client;
 use crate::context::Stage;
 use crate::error::{Error, ErrorCode};
+use crate::profile::keychain_wait::{KEYCHAIN_POLL_INTERVAL, KeychainWait};
 use crate::profile::keys::{self, may_choose_passphrase};
 use crate::profile::passphrase;
 use crate::runtime::blocking;
 use crate::view::{AppView, ChangePassphrase, KeychainTrouble, Passphrase};
 
+/// Opens the profile once its keychain answers, and again if a missing secret comes back.
+pub(super) async fn follow_keychain(this: Weak<Client>) {
+    let mut wait = KeychainWait::default();
+    loop {
+        sleep(KEYCHAIN_POLL_INTERVAL).await;
+        let Some(client) = this.upgrade() else { return };
+        if client.context.access().awaits_keychain {
+            client.poll_keychain(&mut wait).await;
+        } else {
+            wait = KeychainWait::default();
+            client.review_keys().await;
+        }
+    }
+}
+
 impl Client {
+    /// Asks the user to unlock the keychain, and opens the profile.
     pub(crate) async fn try_keychain_again(&self) -> Result<(), Error> {
+        if self.context.opened().is_ok() {
+            return Ok(());
+        }
+        self.waiting_profile(|stage| matches!(stage, Stage::Keychain(_)))?;
+        // Without the lock, because the user may unlock the keychain elsewhere and leave the prompt.
+        let keychain = Arc::clone(&self.context.setup.keychain);
+        let checked = blocking(move || keychain.check()).await?;
         let _lifecycle = self.context.lifecycle.lock().await;
-        let profile = self.waiting_profile(|stage| matches!(stage, Stage::Keychain(_)))?;
-        self.open_key_store(profile).await;
+        if let Ok(profile) = self.waiting_profile(|stage| matches!(stage, Stage::Keychain(_))) {
+            match checked {
+                Ok(()) => self.open_key_store(profile).await,
+                Err(error) => self.await_keychain(error.into()),
+            }
+        }
         Ok(())
+    }
+
+    async fn poll_keychain(&self, wait: &mut KeychainWait) {
+        let state = wait.poll(&self.context.setup.keychain).await;
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let (Stage::Keychain(shown), Some(profile)) =
+            (self.context.stage(), self.context.profile())
+        else {
+            return;
+        };
+        match state.map_err(KeychainTrouble::from) {
+            _ if !self.context.access().awaits_keychain => {}
+            Ok(()) => self.open_key_store(profile).await,
+            Err(trouble) if trouble != shown => self.await_keychain(trouble),
+            Err(_) => {}
+        }
+    }
+
+    pub(super) fn await_keychain(&self, trouble: KeychainTrouble) {
+        self.context.access().awaits_keychain = true;
+        self.context.set_stage(Stage::Keychain(trouble));
+    }
+
+    async fn review_keys(&self) {
+        let unlocked = self.context.opened();
+        let Some((_, keys)) = unlocked.ok().filter(|(_, keys)| keys.needs_review()) else {
+            return;
+        };
+        if blocking(move || keys.review()).await == Ok(true) {
+            let _lifecycle = self.context.lifecycle.lock().await;
+            if let Ok(unlocked) = self.context.opened() {
+                self.close_stores().await;
+                self.open(unlocked).await;
+            }
+        }
     }
 
     /// Creates a passphrase-protected key file for a profile that has no keys yet.
@@ -29,20 +92,21 @@ impl Client {
         if !may_choose_passphrase(&profile) {
             return Err(ErrorCode::Closed.into());
         }
-        let chosen = Arc::clone(&profile);
-        let store =
-            blocking(move || keys::create_passphrase_file(&chosen, &args.passphrase)).await??;
-        self.open((profile, store)).await;
+        let (chosen, context) = (Arc::clone(&profile), Arc::clone(&self.context));
+        let keys = blocking(move || {
+            let root = keys::create_passphrase_file(&chosen, &args.passphrase)?;
+            keys::open_with(&chosen, &context.setup, root)
+        });
+        self.open((profile, keys.await??)).await;
         Ok(())
     }
 
     pub(crate) async fn unlock(&self, args: Passphrase) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let profile = self.waiting_profile(|stage| matches!(stage, Stage::Passphrase))?;
-        let locked = Arc::clone(&profile);
-        let store =
-            blocking(move || keys::open_passphrase_file(&locked, &args.passphrase)).await??;
-        self.open((profile, Arc::new(store))).await;
+        let (locked, context) = (Arc::clone(&profile), Arc::clone(&self.context));
+        let keys = blocking(move || keys::open(&locked, &context.setup, Some(&args.passphrase)));
+        self.open((profile, keys.await??)).await;
         Ok(())
     }
 
@@ -67,23 +131,22 @@ impl Client {
         shown: AppView,
     ) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
-        let (profile, _) = self.context.opened()?;
+        let (profile, keys) = self.context.opened()?;
         let passphrase = passphrase::prepare(&args.passphrase)?;
-        let keychain = Arc::clone(&self.context.setup.keychain);
+        let context = Arc::clone(&self.context);
         self.reopen_after(shown, move || match profile.key_store() {
             Some(KeyStoreKind::PassphraseFile) => {
                 let store = keys::open_passphrase_file(&profile, &args.current)?;
                 store.change_passphrase(&passphrase)?;
-                Ok(Arc::new(store))
+                keys::open_with(&profile, &context.setup, RootStore::File(Arc::new(store)))
             }
             Some(KeyStoreKind::KeyFile) => Err(ErrorCode::NotAvailable.into()),
             None | Some(KeyStoreKind::Keychain) => {
                 let path = profile.key_file_path();
                 // Remove any key file left by an interrupted attempt. The profile doesn't use it.
-                let _ = fs::remove_file(&path);
-                let store = PassphraseFileStore::create(&path, &passphrase)?;
-                keys::move_keys(&profile, &*keychain, &store, KeyStoreKind::PassphraseFile)?;
-                Ok(Arc::new(store))
+                let _ = key_file::remove(&path);
+                let store = Arc::new(PassphraseFileStore::create(&path, &passphrase)?);
+                move_keys(&profile, &keys, RootStore::File(store))
             }
         })
         .await
@@ -96,45 +159,48 @@ impl Client {
         shown: AppView,
     ) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
-        let (profile, _) = self.context.opened()?;
+        let (profile, keys) = self.context.opened()?;
         if profile.key_store() != Some(KeyStoreKind::PassphraseFile) {
             return Err(ErrorCode::NotAvailable.into());
         }
         let keychain = Arc::clone(&self.context.setup.keychain);
         self.reopen_after(shown, move || {
             keychain.check()?;
-            let file = keys::open_passphrase_file(&profile, &args.passphrase)?;
-            keys::move_keys(&profile, &file, &*keychain, KeyStoreKind::Keychain)?;
+            keys::open_passphrase_file(&profile, &args.passphrase)?;
+            let moved = move_keys(&profile, &keys, RootStore::Keychain(keychain))?;
             // Ignore a failure, because a leftover file is still protected by its passphrase.
-            let _ = fs::remove_file(profile.key_file_path());
-            Ok(keychain as Arc<dyn KeyStore>)
+            let _ = key_file::remove(&profile.key_file_path());
+            Ok(moved)
         })
         .await
     }
 
+    /// Opens the profile if its keys are available without the user's help.
     pub(crate) async fn open_key_store(&self, profile: Arc<Profile>) {
-        let (asked, keychain) = (
-            Arc::clone(&profile),
-            Arc::clone(&self.context.setup.keychain),
-        );
-        if matches!(profile.key_store(), None | Some(KeyStoreKind::Keychain)) {
-            // Probe the keychain now, to report a problem before any user input or write.
-            let checked = Arc::clone(&keychain);
-            return match blocking(move || checked.check()).await {
-                Ok(Ok(())) => self.open((profile, keychain)).await,
-                Ok(Err(error)) => self.context.set_stage(Stage::Keychain(error.into())),
-                Err(error) => self.context.set_stage(Stage::Failed(error)),
-            };
-        }
-        match blocking(move || keys::open(&asked, keychain, None))
-            .await
-            .flatten()
-        {
-            Ok(keys) => self.open((profile, keys)).await,
-            Err(error) if error.code == ErrorCode::PassphraseNeeded => {
-                self.context.set_stage(Stage::Passphrase)
+        let (asked, context) = (Arc::clone(&profile), Arc::clone(&self.context));
+        if keys::uses_keychain(&profile) {
+            let keychain = Arc::clone(&context.setup.keychain);
+            if let Ok(Err(error)) = blocking(move || keychain.probe()).await {
+                return self.await_keychain(error.into());
             }
-            Err(error) => self.context.set_stage(Stage::Failed(error)),
+        }
+        let opened = blocking(move || keys::open(&asked, &context.setup, None));
+        match opened.await.flatten() {
+            Ok(keys) => self.open((profile, keys)).await,
+            Err(error) => match (error.code, error.reason.as_str()) {
+                (ErrorCode::PassphraseNeeded, _) => self.context.set_stage(Stage::Passphrase),
+                (ErrorCode::KeychainUnusable, "locked") => {
+                    self.await_keychain(KeychainTrouble::Locked)
+                }
+                (ErrorCode::KeychainUnusable, "dismissed") => {
+                    // Another attempt would show the same prompt.
+                    self.context.access().awaits_keychain = false;
+                    self.context
+                        .set_stage(Stage::Keychain(KeychainTrouble::Dismissed));
+                }
+                (ErrorCode::KeychainUnusable, _) => self.await_keychain(KeychainTrouble::Missing),
+                _ => self.context.set_stage(Stage::Failed(error)),
+            },
         }
     }
 
@@ -144,7 +210,7 @@ impl Client {
     async fn reopen_after(
         &self,
         shown: AppView,
-        work: impl FnOnce() -> Result<Arc<dyn KeyStore>, Error> + Send + 'static,
+        work: impl FnOnce() -> Result<Arc<ProfileKeys>, Error> + Send + 'static,
     ) -> Result<(), Error> {
         let (profile, before) = self.context.opened()?;
         self.context.access().frozen_view = Some(shown);
@@ -164,4 +230,18 @@ impl Client {
             .filter(|_| waits(&self.context.stage()));
         profile.ok_or_else(|| ErrorCode::Closed.into())
     }
+}
+
+/// Moves the profile's secret between the keychain and a key file with a passphrase.
+fn move_keys(
+    profile: &Profile,
+    keys: &ProfileKeys,
+    to: RootStore,
+) -> Result<Arc<ProfileKeys>, Error> {
+    let kind = match to {
+        RootStore::Keychain(_) => KeyStoreKind::Keychain,
+        RootStore::File(_) => KeyStoreKind::PassphraseFile,
+    };
+    let moved = keys.move_to(to, || profile.set_key_store(kind).map_err(Error::from));
+    moved.map(Arc::new)
 }

@@ -8,7 +8,7 @@ use sealpost_engine::tasks::{idle, pause};
 use sealpost_protocol::control_message::DeviceInfo;
 use tokio::time::sleep;
 
-use super::{Client, device_states};
+use super::{Client, device_states, unlocking};
 
 /// The shortest time between two refreshes.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(50);
@@ -53,6 +53,7 @@ pub(super) fn spawn(client: &Arc<Client>) {
     if client.context.is_resident() {
         let changes = client.context.watch();
         tasks.spawn(device_states::follow(Arc::downgrade(client), changes));
+        tokio::spawn(unlocking::follow_keychain(Arc::downgrade(client)));
     }
     // This has its own task because each attempt waits for a database lock and would delay `tick`.
     let this = Arc::downgrade(client);

@@ -32,13 +32,13 @@ impl Codes {
         relay: Option<&str>,
     ) -> Result<(), Error> {
         let payload = blocking(move || Payload::scan(items, skips_unreadable)).await??;
-        self.context.opened_data()?;
+        self.context.opened()?;
         self.offer(relay, CodeRequest::Offer(payload.into())).await
     }
 
     /// Waits for a text or an offer of files. Fails with `closed` while the app is locked.
     pub(crate) async fn receive_any(&self, args: TakeCode) -> Result<ReceivedByCode, Error> {
-        self.context.opened_data()?;
+        self.context.opened()?;
         self.receive(&args, CodeRequest::TakeAny).await
     }
 

@@ -77,7 +77,6 @@ impl From<BackupError> for Error {
             BackupError::Reordered => E::BackupDamaged.of_kind("reordered"),
             BackupError::Appended => E::BackupDamaged.of_kind("appended"),
             BackupError::Occupied => E::BackupOccupied.into(),
-            BackupError::WouldReplaceWhole => E::BackupWouldReplace.into(),
             BackupError::TooManyGroups => E::BackupTooManyGroups.with_number("max", GROUPS_MAX),
             BackupError::NotSynced(kind) => Self::new(E::BackupNotSynced).with_system(kind),
             BackupError::Full => E::BackupNoRoom.into(),

@@ -108,7 +108,6 @@ errors! {
     BackupPassphraseWrong                        => Input "backup-passphrase";
     BackupTooManyGroups(max)                     => Data "backup-too-many-groups";
     BackupTooNew(found, known)                   => Input "backup-too-new";
-    BackupWouldReplace                           => Input "backup-would-replace";
     CaptionTooLong(max)                          => Input "caption-too-long";
     ClipboardEmpty                               => Other "clipboard-empty";
     ClipboardUnavailable "shortcutTaken" | "shortcutUnsupported" => Other "clipboard-unavailable";
@@ -319,6 +318,7 @@ errors! {
     PairingClosed                                => Group "pairing-closed";
     PassphraseNeeded                             => Refused "passphrase-missing";
     PassphraseTooShort(min)                      => Input "passphrase-short";
+    PassphraseUntypable(kind) "edge" | "invisible" => Input "passphrase-untypable";
     PassphraseWrong                              => Keys "wrong-passphrase";
     PathBlocked(kind) "server.badGateway" | "server.forbidden" | "server.needsHttps"
             | "server.noUpgrade" | "server.redirected" | "server.wrongHost"

@@ -105,7 +105,6 @@ fn errors_of_backups() {
         B::Reordered => "backup-damaged/reordered kind=reordered",
         B::Appended => "backup-damaged/appended kind=appended",
         B::Occupied => "backup-occupied",
-        B::WouldReplaceWhole => "backup-would-replace",
         B::TooManyGroups => "backup-too-many-groups max",
         B::Full => "backup-no-room",
         B::NotSynced(Other) => "backup-not-synced system",

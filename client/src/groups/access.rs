@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use sealpost_engine::group::Engine;
-use sealpost_engine::keys::KeyItemName;
+use sealpost_engine::keys::{KeyItemName, KeyStore as _};
 use sealpost_engine::{RelayInfoError, relay_info};
 use sealpost_protocol::access::{AccessToken, AccessTokenError};
 use sealpost_protocol::address::RelayAddress;

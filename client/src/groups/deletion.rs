@@ -8,13 +8,14 @@ use std::{fs, io};
 
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::keys::KeyItemName;
-use sealpost_engine::profile::{NameIndex, database_path};
+use sealpost_engine::keys::{KeyItemName, KeyStore as _};
+use sealpost_engine::profile::{NameIndex, database_name, database_path};
 
 use super::Groups;
 use super::files::files_folder;
 use crate::error::{Error, ErrorCode};
-use crate::profile::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
+use crate::profile::settings::{DELETED_GROUPS, ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
+use crate::profile::stores;
 use crate::runtime::blocking;
 use crate::view::event::Event;
 use crate::view::{DropInGroup, InGroup};
@@ -50,6 +51,8 @@ impl Groups {
             group: group.clone(),
         });
         blocking(move || -> Result<(), Error> {
+            DELETED_GROUPS.update(&profile, |all| all.insert(group.clone()))?;
+            stores::forget(&profile, &database_name(&namespace))?;
             // The index holds a digest of the group's name. It is rebuilt without that entry.
             removed_or_absent(NameIndex::remove(&profile))?;
             removed_or_absent(fs::remove_dir_all(files_folder(&profile, &group)))?;

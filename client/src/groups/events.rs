@@ -271,7 +271,8 @@ impl StatusReason {
             | Self::GroupFull
             | Self::Destroyed
             | Self::StoreReset
-            | Self::Restored => true,
+            | Self::Restored
+            | Self::Separated => true,
             Self::Created | Self::Joined => false,
         }
     }

@@ -77,6 +77,7 @@ impl Files {
             // Fails only when the client is gone.
             let _ = sender.send(position);
         });
+        transfers.follow_home(crate::profile::home::moved(profile));
         let files = Arc::new(Self {
             fetches_all: FETCH_ALL_GROUPS.get(profile).contains(&scope.id).into(),
             fetches_due: watch::Sender::new(()),

@@ -235,6 +235,14 @@ impl Groups {
         }
     }
 
+    /// Tells the user in every group that two copies of the profile are in use.
+    pub(crate) async fn report_copy(&self) {
+        for (_, engine) in self.engines() {
+            // A group that is closing or can't be written has nobody to tell.
+            let _ = engine.report_copy().await;
+        }
+    }
+
     /// Returns a page of the delivery issues of one or all groups, newest first. Fails with
     /// `storage`.
     pub(crate) async fn delivery_issues(&self, args: ReadIssues) -> Result<IssuePage, Error> {

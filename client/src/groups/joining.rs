@@ -16,6 +16,7 @@ use super::{Groups, fingerprint, read_address};
 use crate::error::{Error, ErrorCode};
 use crate::groups::invitation::parse_invitation;
 use crate::profile::settings::{ENDED_GROUPS, SPARE_GROUPS};
+use crate::profile::stores;
 use crate::view::{InGroup, InvitationPreview};
 
 impl Groups {
@@ -109,7 +110,20 @@ impl Groups {
         if !self.context.is_resident() {
             self.retire_blank().await?;
         }
-        let namespace = match spare.iter().find_map(|id| Namespace::parse(id).ok()) {
+        let mut reusable = None;
+        for namespace in spare.iter().filter_map(|id| Namespace::parse(id).ok()) {
+            // A damaged spare is passed over, or no group could ever be made again.
+            let opened = self
+                .open(&unlocked, namespace.clone(), Some(relay.clone()))
+                .await;
+            match opened.map_err(Error::from) {
+                Err(error) if error.is_damage() => continue,
+                opened => opened?,
+            }
+            reusable = Some(namespace);
+            break;
+        }
+        let namespace = match reusable {
             Some(namespace) => namespace,
             None => profile.new_namespace(&mut system_rng())?,
         };
@@ -117,8 +131,9 @@ impl Groups {
         // Keep the group hidden until its relay is stored, so a crash can't list it without one.
         if !spare.contains(&group) {
             SPARE_GROUPS.update(profile, |all| all.insert(group.clone()))?;
+            self.open(&unlocked, namespace, Some(relay)).await?;
         }
-        self.open(&unlocked, namespace, Some(relay)).await?;
+        stores::note_all(profile);
         if let Err(error) = SPARE_GROUPS.update(profile, |all| all.remove(&group)) {
             self.close_group(&group).await;
             return Err(error.into());

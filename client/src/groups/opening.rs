@@ -1,32 +1,33 @@
 //! Opens and closes groups, and tracks those that fail to open.
 //!
 //! The app and the daemon open every group at start-up, and commands open a group on first use. A
-//! database that another process has locked is retried every few seconds. The user can remove a
-//! group with a corrupt database from the list.
+//! database that another process has locked is retried every few seconds. The user can set a damaged
+//! group aside.
 
 use std::sync::Arc;
 
 use sealpost_engine::StorageFault;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::group::{Engine, OpenError, OpenOptions};
+use sealpost_engine::profile::{database_name, database_path};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::name;
 
 use super::scope::Scope;
 use super::{Group, GroupState, Groups};
-use crate::context::{Stage, Unlocked};
+use crate::context::Unlocked;
 use crate::error::{Error, ErrorCode};
-use crate::profile::settings::{ENDED_GROUPS, RETIRED_GROUPS, stored_groups};
+use crate::profile::settings::ENDED_GROUPS;
+use crate::profile::stores::{self, stored_groups};
 use crate::runtime::blocking;
 use crate::view::GroupView;
 
 const HELD: OpenError = OpenError::Storage(StorageFault::InUse);
-const DAMAGED: OpenError = OpenError::Storage(StorageFault::Damaged);
 
 impl Groups {
     /// The ids of the profile's groups, open or not.
     pub(crate) fn list(&self) -> Result<Vec<String>, Error> {
-        let groups = stored_groups(&self.context.opened_data()?.0)?;
+        let groups = stored_groups(&self.context.opened()?.0)?;
         Ok(groups.iter().map(|id| id.as_str().to_owned()).collect())
     }
 
@@ -71,19 +72,21 @@ impl Groups {
         // A backup has opened every group, and holds the lock for a long time.
         if groups.iter().any(|id| is_closed(id)) {
             let _lifecycle = self.context.lifecycle.lock().await;
-            self.names.load(&self.context.opened_data()?).await;
+            self.names.load(&self.context.opened()?).await;
         }
-        let mut found = Vec::new();
+        let (mut found, mut failure) = (Vec::new(), None);
         for id in groups {
             if is_closed(&id) && self.names.rules_out(&id, name) {
                 continue;
             }
-            self.ensure_open(&id).await?;
-            if self.engine(&id)?.group_name().as_deref() == Some(name) {
+            if let Err(error) = self.ensure_open(&id).await {
+                failure = Some(error);
+            } else if self.engine(&id)?.group_name().as_deref() == Some(name) {
                 found.push(id);
             }
         }
-        Ok(found)
+        // A group that doesn't open may be the one that is meant.
+        failure.filter(|_| found.is_empty()).map_or(Ok(found), Err)
     }
 
     /// Opens a group if it isn't open yet. An unknown id returns `Ok`, for the caller to report.
@@ -92,14 +95,17 @@ impl Groups {
             return Ok(());
         }
         let _lifecycle = self.context.lifecycle.lock().await;
-        let Ok(unlocked) = self.context.opened_data() else {
+        let Ok(unlocked) = self.context.opened() else {
             return Ok(());
         };
         match stored_groups(&unlocked.0)?
             .into_iter()
             .find(|id| id.as_str() == group)
         {
-            Some(namespace) => Ok(self.load(&unlocked, namespace).await?),
+            Some(namespace) => {
+                let opened = self.load(&unlocked, namespace.clone()).await;
+                opened.map_err(|error| self.describe(&namespace, error))
+            }
             None => Ok(()),
         }
     }
@@ -118,7 +124,7 @@ impl Groups {
     /// As [`Self::ensure_all_open`], for a caller that holds the lifecycle lock.
     pub(crate) async fn load_all(&self) -> Result<(), Error> {
         if !self.context.is_resident() {
-            let unlocked = self.context.opened_data()?;
+            let unlocked = self.context.opened()?;
             for namespace in stored_groups(&unlocked.0)? {
                 // `load` records the error, and a command that uses this group will report it.
                 let _ = self.load(&unlocked, namespace).await;
@@ -136,15 +142,36 @@ impl Groups {
         if self.engine(namespace.as_str()).is_ok() {
             return Ok(());
         }
-        let opened = self.open(unlocked, namespace.clone(), None).await;
+        let opened = match stores::check(&unlocked.0, &database_name(&namespace)) {
+            Ok(()) => self.open(unlocked, namespace.clone(), None).await,
+            Err(fault) => Err(fault.into()),
+        };
         let before = match opened {
             Ok(()) => self.state().unopened.remove(&namespace),
             Err(error) => self.state().unopened.insert(namespace, error),
         };
         if before != opened.err() {
-            self.update_stage();
+            self.context.changed();
         }
         opened
+    }
+
+    pub(super) fn options(
+        &self,
+        (profile, keys): &Unlocked,
+        namespace: Namespace,
+        relay: Option<RelayAddress>,
+    ) -> OpenOptions {
+        OpenOptions {
+            directory: profile.directory().to_owned(),
+            namespace,
+            profile_id: profile.id(),
+            relay,
+            device_name: self.context.device_name(),
+            key_store: keys.clone(),
+            clock: Arc::clone(&self.context.setup.clock),
+            max_payload_bytes: None,
+        }
     }
 
     pub(super) async fn open(
@@ -153,17 +180,8 @@ impl Groups {
         namespace: Namespace,
         relay: Option<RelayAddress>,
     ) -> Result<(), OpenError> {
-        let (id, (profile, keys)) = (namespace.as_str().to_owned(), unlocked);
-        let options = OpenOptions {
-            directory: profile.directory().to_owned(),
-            namespace,
-            profile_id: profile.id(),
-            relay,
-            device_name: self.context.device_name(),
-            key_store: Arc::clone(keys),
-            clock: Arc::clone(&self.context.setup.clock),
-            max_payload_bytes: None,
-        };
+        let (id, profile) = (namespace.as_str().to_owned(), &unlocked.0);
+        let options = self.options(unlocked, namespace, relay);
         let context = Arc::clone(&self.context);
         let opened = Engine::builder(options)
             .receive_on_demand()
@@ -210,37 +228,50 @@ impl Groups {
 
     /// Returns the error of the newest group that failed to open, if any did.
     pub(crate) fn failure(&self) -> Option<Error> {
-        self.state()
-            .unopened
-            .values()
-            .last()
-            .map(|&error| error.into())
+        self.failures().pop().map(|(_, error)| error)
     }
 
-    /// Returns `Failed` if a group failed to open and no other group is open, and otherwise `Open`.
-    pub(crate) fn stage(&self) -> Stage {
-        let alone = self.failure().filter(|_| self.state().open.is_empty());
-        alone.map_or(Stage::Open, Stage::Failed)
+    /// Returns the groups that failed to open, oldest first.
+    pub(crate) fn failures(&self) -> Vec<(Namespace, Error)> {
+        let unopened = self.state().unopened.clone().into_iter();
+        let described = unopened.map(|(namespace, error)| {
+            let error = self.describe(&namespace, error);
+            (namespace, error)
+        });
+        described.collect()
     }
 
-    /// Removes the groups with corrupt databases from the list. Their files and keys are kept.
+    pub(super) fn describe(&self, namespace: &Namespace, error: OpenError) -> Error {
+        Error::from(error).in_file(&database_path(&self.context.setup.directory(), namespace))
+    }
+
+    /// Opens the groups that aren't open, also those that failed before: the user may have put a
+    /// good copy back. Returns why the damaged ones don't open. The caller holds the lifecycle lock.
+    pub(crate) async fn find_damaged(&self) -> Result<Vec<(Namespace, Error)>, Error> {
+        let unlocked = self.context.opened()?;
+        for namespace in stored_groups(&unlocked.0)? {
+            let _ = self.load(&unlocked, namespace).await;
+        }
+        let mut failures = self.failures();
+        failures.retain(|(_, error)| error.is_damage());
+        Ok(failures)
+    }
+
+    /// Removes the damaged groups from the list. Their files and keys are kept.
     pub(crate) async fn retire_damaged(&self) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
-        for namespace in self.unopened_for(DAMAGED) {
-            let unlocked = self.context.opened_data()?;
-            // Try once more, because the user may have replaced the database with a good copy.
-            if self.load(&unlocked, namespace.clone()).await == Err(DAMAGED) {
-                let (profile, retired) = (unlocked.0, namespace.clone());
-                blocking(move || -> Result<(), Error> {
-                    RETIRED_GROUPS
-                        .update(&profile, |all| all.insert(retired.as_str().to_owned()))?;
-                    Ok(profile.retire_group(&retired)?)
-                })
-                .await??;
-                self.state().unopened.remove(&namespace);
-                self.update_stage();
-            }
+        for (namespace, _) in self.find_damaged().await? {
+            self.set_aside(namespace).await?;
         }
+        Ok(())
+    }
+
+    /// Removes a group that doesn't open from the list. The caller holds the lifecycle lock.
+    pub(crate) async fn set_aside(&self, namespace: Namespace) -> Result<(), Error> {
+        let (profile, file) = (self.context.opened()?.0, database_name(&namespace));
+        blocking(move || stores::set_aside(&profile, &file)).await??;
+        self.state().unopened.remove(&namespace);
+        self.context.changed();
         Ok(())
     }
 
@@ -251,18 +282,10 @@ impl Groups {
         }
         let _lifecycle = self.context.lifecycle.lock().await;
         for namespace in self.unopened_for(HELD) {
-            if let Ok(unlocked) = self.context.opened_data() {
+            if let Ok(unlocked) = self.context.opened() {
                 let _ = self.load(&unlocked, namespace).await;
             }
         }
-    }
-
-    /// Re-evaluates a `Failed` stage, which ends once a group opens or no failed group remains.
-    pub(crate) fn update_stage(&self) {
-        if matches!(self.context.stage(), Stage::Failed(_)) {
-            self.context.set_stage(self.stage());
-        }
-        self.context.changed();
     }
 
     fn unopened_for(&self, reason: OpenError) -> Vec<Namespace> {

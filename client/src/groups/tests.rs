@@ -21,7 +21,7 @@ impl Groups {
     pub(crate) async fn fail_to_open(&self, group: &str, error: OpenError) {
         self.close().await;
         self.note_unopened(group, error);
-        self.context.set_stage(self.stage());
+        self.context.changed();
     }
 
     pub(crate) fn browses(&self, group: &str) -> bool {

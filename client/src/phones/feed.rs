@@ -37,7 +37,8 @@ use super::{Phones, Row};
 use crate::context::Stage;
 use crate::error::Error;
 use crate::groups::Directory;
-use crate::profile::settings::{PhoneSettings, stored_groups};
+use crate::profile::settings::PhoneSettings;
+use crate::profile::stores::stored_groups;
 use crate::runtime::blocking;
 use crate::view::{CohesionView, ConnectionState, GroupStatus, GroupView, MarkRead};
 

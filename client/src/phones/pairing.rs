@@ -89,7 +89,7 @@ pub(crate) async fn follow(phones: Weak<Phones>, links: Links, mut events: Links
                 phones.update_forwarding(&links);
                 phones.context.changed();
             }
-            LinksEvent::Restored(_) => phones.groups.report_restore().await,
+            LinksEvent::Restored(link) => phones.handle_restored(link).await,
             LinksEvent::Arrived(_) | LinksEvent::Sent(_) => {}
         }
         drop(phones);
@@ -233,7 +233,7 @@ impl Phones {
         let was_off = !self.state().settings.on;
         self.state().switched_on.port |= was_off;
         self.change_phones(|settings| settings.on = true)?;
-        self.let_phones_in(profile).await;
+        self.let_phones_in().await;
         self.port_result()
     }
 

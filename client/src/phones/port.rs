@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 use rand_core::Rng as _;
 use sealpost_engine::link::{LinkTrouble, Links};
-use sealpost_engine::profile::Profile;
 use sealpost_engine::system_rng;
 use sealpost_relay::{Relay, StartError};
 
@@ -58,11 +57,10 @@ impl Phones {
     /// `phone-port-in-use`, what keeps the profile from being written.
     pub(crate) async fn set_phones_on(&self, args: SetPhonesOn) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
-        let (profile, _) = self.context.opened()?;
         self.change_phones(|settings| settings.on = args.on)?;
         self.state().switched_on.port = false;
         if args.on {
-            self.let_phones_in(&profile).await;
+            self.let_phones_in().await;
             return self.port_result();
         }
         self.end_local_pairing(PhonePairingClosed::DoorClosed).await;
@@ -82,7 +80,7 @@ impl Phones {
         if self.state().failure.is_some() {
             self.make_links(&profile).await?;
         }
-        self.let_phones_in(&profile).await;
+        self.let_phones_in().await;
         self.port_result()
     }
 
@@ -93,8 +91,8 @@ impl Phones {
     /// `phone-port-in-use`, what keeps the profile from being written.
     pub(crate) async fn choose_phone_port(&self) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
-        let (profile, _) = self.context.opened()?;
-        self.move_port(&profile, 0).await
+        self.context.opened()?;
+        self.move_port(0).await
     }
 
     /// Moves the port to a given number. If that is taken, nothing changes.
@@ -112,7 +110,7 @@ impl Phones {
             return Ok(());
         }
         self.check_port(args.port)?;
-        self.move_port(&profile, args.port).await
+        self.move_port(args.port).await
     }
 
     /// Draws a port that is free, without opening it.
@@ -133,19 +131,19 @@ impl Phones {
     }
 
     /// Reopens the port under another number, which is drawn if `port` is zero.
-    async fn move_port(&self, profile: &Arc<Profile>, port: u16) -> Result<(), Error> {
+    async fn move_port(&self, port: u16) -> Result<(), Error> {
         self.end_local_pairing(PhonePairingClosed::AddressChanged)
             .await;
         self.close_port().await;
         self.change_phones(|settings| settings.port = port)?;
-        self.let_phones_in(profile).await;
+        self.let_phones_in().await;
         self.context.changed();
         self.port_result()
     }
 
     /// Lets the phones in, if they may come: the links first, then the port. While the links
     /// aren't open yet it waits for them.
-    pub(crate) async fn let_phones_in(&self, profile: &Arc<Profile>) {
+    pub(crate) async fn let_phones_in(&self) {
         let (relay, links, is_on) = {
             let mut state = self.state();
             let Some(relay) = self.relay.running() else {
@@ -160,7 +158,7 @@ impl Phones {
             }
             (relay, state.links.clone(), state.settings.on)
         };
-        let waits_for_links = links.is_none() && Links::exist(profile.directory());
+        let waits_for_links = links.is_none() && self.store.exists();
         if is_on && !waits_for_links {
             self.open_port(&relay, links).await;
         }

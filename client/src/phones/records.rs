@@ -20,7 +20,7 @@ use crate::groups::ListedPhone;
 use crate::profile::settings::{PHONES, PhoneSettings, PhonesSettings};
 
 /// For how many of its earlier pairings a phone still recognises its messages.
-const EARLIER_MAILBOXES_MAX: usize = 32;
+pub(super) const EARLIER_MAILBOXES_MAX: usize = 32;
 
 #[derive(Default)]
 pub(super) struct Records {

@@ -139,10 +139,10 @@ impl Phones {
         group: &str,
         read: fn(&str, &Links, &PhonesSettings) -> Vec<T>,
     ) -> Result<Vec<T>, Error> {
-        let (profile, _) = self.context.opened_data()?;
+        let (profile, _) = self.context.opened()?;
         let settings = PHONES.get(&profile);
         let is_shared = settings.phones.values().any(|one| one.sharing.shows(group));
-        if !is_shared || !Links::exist(profile.directory()) {
+        if !is_shared || !self.store.exists() {
             return Ok(Vec::new());
         }
         let links = self.store.open().await?;

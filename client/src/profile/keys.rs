@@ -5,15 +5,15 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::keys::{
-    KeyFileStore, KeyItem, KeyItemName, KeyStore, KeyStoreError, KeychainStore, PassphraseFileStore,
+    KeyFileStore, KeyStore, KeyStoreError, KeychainStore, PassphraseFileStore,
 };
-use sealpost_engine::profile::{KeyStoreKind, Profile};
+use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileKeys, RootStore};
 
 use crate::error::{Error, ErrorCode};
 use crate::profile::passphrase;
-use crate::profile::settings::{RELAY, RETIRED_GROUPS};
+use crate::profile::settings::RELAY;
+use crate::profile::setup::Setup;
 use crate::view::KeyStoreChoice;
 
 /// The keychain of the system: a key store that can be asked whether it is of any use.
@@ -38,25 +38,36 @@ pub(crate) fn may_choose_passphrase(profile: &Profile) -> bool {
     without_groups && profile.key_store().is_none() && RELAY.get(profile).is_none()
 }
 
-/// Opens the key store that a profile uses.
+pub(crate) fn uses_keychain(profile: &Profile) -> bool {
+    matches!(profile.key_store(), None | Some(KeyStoreKind::Keychain))
+}
+
+/// Opens a profile's keys, with the store that it uses.
 pub(crate) fn open(
     profile: &Profile,
-    keychain: Arc<dyn Keychain>,
+    setup: &Setup,
     passphrase: Option<&str>,
-) -> Result<Arc<dyn KeyStore>, Error> {
-    Ok(match profile.key_store() {
-        None | Some(KeyStoreKind::Keychain) => {
-            keychain.check()?;
-            keychain
-        }
+) -> Result<Arc<ProfileKeys>, Error> {
+    let root = match profile.key_store() {
+        None | Some(KeyStoreKind::Keychain) => RootStore::Keychain(setup.keychain.clone()),
         Some(KeyStoreKind::KeyFile) => {
-            Arc::new(KeyFileStore::open(&profile.key_file_path()).map_err(key_file_error)?)
+            let file = KeyFileStore::open(&profile.key_file_path());
+            RootStore::File(Arc::new(file.map_err(key_file_error)?))
         }
-        Some(KeyStoreKind::PassphraseFile) => Arc::new(open_passphrase_file(
-            profile,
-            passphrase.ok_or(ErrorCode::PassphraseNeeded)?,
-        )?),
-    })
+        Some(KeyStoreKind::PassphraseFile) => {
+            let passphrase = passphrase.ok_or(ErrorCode::PassphraseNeeded)?;
+            RootStore::File(Arc::new(open_passphrase_file(profile, passphrase)?))
+        }
+    };
+    open_with(profile, setup, root)
+}
+
+pub(crate) fn open_with(
+    profile: &Profile,
+    setup: &Setup,
+    root: RootStore,
+) -> Result<Arc<ProfileKeys>, Error> {
+    Ok(ProfileKeys::open(profile, root, Arc::clone(&setup.clock))?.into())
 }
 
 pub(crate) fn open_passphrase_file(
@@ -71,7 +82,7 @@ pub(crate) fn open_passphrase_file(
 pub(crate) fn create_passphrase_file(
     profile: &Profile,
     passphrase: &str,
-) -> Result<Arc<dyn KeyStore>, Error> {
+) -> Result<RootStore, Error> {
     let store = match PassphraseFileStore::create(
         &profile.key_file_path(),
         &passphrase::prepare(passphrase)?,
@@ -81,7 +92,7 @@ pub(crate) fn create_passphrase_file(
         created => created?,
     };
     profile.set_key_store(KeyStoreKind::PassphraseFile)?;
-    Ok(Arc::new(store))
+    Ok(RootStore::File(Arc::new(store)))
 }
 
 /// Creates a key file without a passphrase and makes it the profile's key store.
@@ -110,41 +121,4 @@ impl KeyStoreChoice {
             Some(KeyStoreKind::KeyFile) => Self::File,
         }
     }
-}
-
-/// Moves all keys of a profile to another store. They are read back from it before the profile
-/// names it, and removed from the old one only then, so a crash leaves a store with all of them.
-pub(crate) fn move_keys(
-    profile: &Profile,
-    from: &dyn KeyStore,
-    to: &dyn KeyStore,
-    kind: KeyStoreKind,
-) -> Result<(), Error> {
-    let id = profile.id();
-    let mut groups = profile.namespaces()?;
-    let retired = RETIRED_GROUPS.get(profile);
-    groups.extend(retired.iter().flat_map(|name| Namespace::parse(name)));
-    let mut names: Vec<KeyItemName> = groups
-        .iter()
-        .map(|namespace| KeyItemName::group(&id, namespace))
-        .collect();
-    names.extend(KeyItemName::of_profile(&id));
-    for name in &names {
-        if let Some(item) = from.load(name)? {
-            copy_key(to, name, &item)?;
-        }
-    }
-    profile.set_key_store(kind)?;
-    for name in &names {
-        // What stays behind is a second copy in a place that the person trusted before.
-        let _ = from.remove(name);
-    }
-    Ok(())
-}
-
-fn copy_key(to: &dyn KeyStore, name: &KeyItemName, item: &KeyItem) -> Result<(), KeyStoreError> {
-    to.save(name, item)?;
-    let read = to.load(name)?;
-    let is_same = read.is_some_and(|read| read.as_bytes() == item.as_bytes());
-    is_same.then_some(()).ok_or(KeyStoreError::Damaged)
 }

@@ -18,13 +18,29 @@ const CHARACTERS_MIN: usize = 8;
 ///
 /// # Errors
 ///
-/// `passphrase-too-short`.
+/// `passphrase-too-short`, or `passphrase-untypable` if typing what it looks like wouldn't give it.
 pub fn prepare(passphrase: &str) -> Result<Zeroizing<String>, Error> {
     let normal = normalize(passphrase);
     if normal.chars().count() < CHARACTERS_MIN {
         return Err(Error::new(ErrorCode::PassphraseTooShort).with_number("min", CHARACTERS_MIN));
     }
+    if normal.chars().any(is_invisible) {
+        return Err(ErrorCode::PassphraseUntypable.of_kind("invisible"));
+    }
+    if normal.trim() != normal.as_str() {
+        return Err(ErrorCode::PassphraseUntypable.of_kind("edge"));
+    }
     Ok(normal)
+}
+
+/// Whether a character shows as nothing, or as an ordinary space without being one. The joiners
+/// U+200C and U+200D aren't counted, because Persian and emoji keyboards type them.
+fn is_invisible(character: char) -> bool {
+    character.is_control()
+        || (character.is_whitespace() && character != ' ')
+        || matches!(character, '\u{ad}' | '\u{61c}' | '\u{180e}' | '\u{200b}' | '\u{200e}' | '\u{200f}'
+            | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | BYTE_ORDER_MARK
+            | char::REPLACEMENT_CHARACTER)
 }
 
 /// Calls `open` with each distinct form of a passphrase until it returns something but `wrong`.
@@ -33,23 +49,27 @@ pub(crate) fn try_forms<T, E: PartialEq>(
     wrong: E,
     mut open: impl FnMut(&str) -> Result<T, E>,
 ) -> Result<T, E> {
-    let visible = passphrase.trim_start_matches(BYTE_ORDER_MARK);
-    let (composed, decomposed) = (
-        normalize(visible),
-        Zeroizing::new(visible.nfd().collect::<String>()),
-    );
-    // Decoding a file removes its mark, which release 0.1 kept as part of the passphrase.
-    let marked = Zeroizing::new(format!("{BYTE_ORDER_MARK}{visible}"));
-    let forms = [composed.as_str(), visible, &decomposed, &marked];
-    for (index, form) in forms.iter().enumerate() {
-        if !forms[..index].contains(form) {
-            match open(form) {
-                Err(error) if error == wrong => {}
-                outcome => return outcome,
-            }
+    for form in forms(passphrase) {
+        match open(&form) {
+            Err(error) if error == wrong => {}
+            outcome => return outcome,
         }
     }
     Err(wrong)
+}
+
+/// The distinct forms of a passphrase, beginning with the one that [`prepare`] returns.
+pub(crate) fn forms(passphrase: &str) -> Vec<Zeroizing<String>> {
+    let visible = passphrase.trim_start_matches(BYTE_ORDER_MARK);
+    // Decoding a file removes its mark, which release 0.1 kept as part of the passphrase.
+    let marked = format!("{BYTE_ORDER_MARK}{visible}");
+    let mut forms = vec![normalize(visible)];
+    for form in [visible.to_owned(), visible.nfd().collect(), marked].map(Zeroizing::new) {
+        if !forms.contains(&form) {
+            forms.push(form);
+        }
+    }
+    forms
 }
 
 fn normalize(passphrase: &str) -> Zeroizing<String> {
@@ -101,6 +121,27 @@ mod tests {
             Err::<(), ()>(())
         });
         assert_eq!((outcome, tries), (Err(()), 2));
+    }
+
+    #[test]
+    fn new_passphrase_must_be_typable_and_an_old_one_still_opens() {
+        for (given, reason) in [
+            ("correct horse ", "edge"),
+            (" correct horse", "edge"),
+            ("correct\u{a0}horse", "invisible"),
+            ("correct\u{202f}horse", "invisible"),
+            ("correct\thorse", "invisible"),
+            ("correct\u{200b}horse", "invisible"),
+            ("cor\u{ad}rect horse", "invisible"),
+            ("correct horse\r", "invisible"),
+        ] {
+            assert_eq!(prepare(given).unwrap_err().reason, reason, "{given:?}");
+            assert!(opens(given, given), "{given:?}");
+        }
+        for typable in ["two  spaces", "می\u{200c}خواهم بروم", "正しい馬の電池です"]
+        {
+            assert_eq!(*prepare(typable).unwrap(), typable);
+        }
     }
 
     #[test]

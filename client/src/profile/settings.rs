@@ -8,8 +8,8 @@ use std::marker::PhantomData;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
+use std::time::SystemTime;
 
-use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::drive::MountPoint;
 use sealpost_engine::link::LinkName;
 use sealpost_engine::link::phone_feed::Sharing;
@@ -65,8 +65,18 @@ pub(crate) const ENDED_GROUPS: Key<BTreeMap<String, StatusReason>> = Key::new("e
 /// Half-made groups and those whose join was cancelled. The next new group reuses one of them.
 pub(crate) const SPARE_GROUPS: Key<BTreeSet<String>> = Key::new("spareGroups");
 
-/// Damaged groups that were given up. Their keys are kept, like their files.
-pub(crate) const RETIRED_GROUPS: Key<BTreeSet<String>> = Key::new("retiredGroups");
+/// Groups whose history the user has deleted, so that no backup is kept for their sake.
+pub(crate) const DELETED_GROUPS: Key<BTreeSet<String>> = Key::new("deletedGroups");
+
+/// The databases that the profile has, as paths within its folder. See [`super::stores`].
+pub(crate) const STORES: Key<BTreeSet<String>> = Key::new("stores");
+
+/// The home folders in which the profile has been used, oldest first.
+pub(crate) const HOMES: Key<Vec<PathBuf>> = Key::new("homes");
+
+/// By link, when the `links.db` was created that its phone last showed to be an older copy, and
+/// when it showed that.
+pub(crate) const LINK_RESTORES: Key<BTreeMap<String, (SystemTime, u64)>> = Key::new("linkRestores");
 
 /// Groups that were started on the embedded relay.
 pub(crate) const GROUPS_ON_RELAY_HERE: Key<BTreeSet<String>> = Key::new("groupsOnRelayHere");
@@ -380,12 +390,4 @@ impl<T: Default + PartialEq + Serialize + DeserializeOwned> Key<T> {
         }
         Ok(result)
     }
-}
-
-/// The profile's groups, open or not, without the spare ones.
-pub(crate) fn stored_groups(profile: &Profile) -> Result<Vec<Namespace>, ProfileError> {
-    let spare = SPARE_GROUPS.get(profile);
-    let mut groups = profile.namespaces()?;
-    groups.retain(|group| !spare.contains(group.as_str()));
-    Ok(groups)
 }

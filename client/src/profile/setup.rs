@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use sealpost_engine::clock::{Clock, SystemClock};
 use sealpost_engine::discovery::{self, Discovery};
@@ -10,6 +11,7 @@ use sealpost_protocol::limit;
 use sealpost_relay::OwnAddress;
 
 use super::computer_name;
+use crate::error::Error;
 use crate::profile::keys::Keychain;
 use crate::texts::{CurrentCatalogue, Language};
 
@@ -59,6 +61,9 @@ pub struct Setup {
     /// Is told how far this process is with upgrading a group's database, in percent, and `None`
     /// when that is over. A program can't read the state meanwhile if its own call opens the group.
     pub on_upgrade: Arc<dyn Fn(Option<u8>) + Send + Sync>,
+    /// Is told why a daemon's [`Connection`](crate::rpc::Connection) waits for the keychain, each
+    /// time that the reason changes.
+    pub on_keychain_wait: Arc<dyn Fn(Error) + Send + Sync>,
 }
 
 impl Setup {
@@ -79,7 +84,18 @@ impl Setup {
             clock: Arc::new(SystemClock),
             catalogue: Arc::new(CurrentCatalogue::new(Language::of_system())),
             on_upgrade: Arc::new(drop),
+            on_keychain_wait: Arc::new(drop),
         }
+    }
+
+    /// Makes a call to the keychain fail with `keychain-locked` after `timeout`. `on_wait` runs when
+    /// one has had no answer for a second.
+    pub fn limit_keychain(
+        &mut self,
+        timeout: Duration,
+        on_wait: impl Fn() + Send + Sync + 'static,
+    ) {
+        self.keychain = Arc::new(KeychainStore::with_timeout(timeout, on_wait));
     }
 
     /// The profile's folder.

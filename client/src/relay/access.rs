@@ -11,13 +11,14 @@ use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::NAME_BYTES_MAX;
 use sealpost_protocol::name;
-use sealpost_relay::StartError;
 use sealpost_relay::store::{AccessError, Operator, Quota, TokenUsage};
+use sealpost_relay::{StartError, StoreOpenError};
 
 use super::{EmbeddedRelay, STORE_FILE};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
 use crate::profile::settings::{RELAY, RELAY_OUTSIDE, RELAY_OUTSIDE_ADDRESS, RELAY_PRIVATE};
+use crate::profile::stores::{self, RELAY_DATABASE};
 use crate::runtime::blocking;
 use crate::view::{AllowedGroup, NewAccessToken, OwnGroups, RelayUsers, SetRelayPrivate};
 
@@ -127,7 +128,10 @@ impl EmbeddedRelay {
     ) -> Result<T, Error> {
         let profile = self.context.profile().ok_or(ErrorCode::Closed)?;
         let now_ms = self.context.now_ms();
-        blocking(move || {
+        let path = store_path(&profile);
+        let outcome = blocking(move || {
+            let checked = stores::check(&profile, RELAY_DATABASE);
+            checked.map_err(|_| Error::from(StoreOpenError::Damaged))?;
             // A lost setting must not open a relay whose store is private.
             let is_unset = RELAY_PRIVATE.get(&profile).is_none();
             let is_private = is_private(&profile)
@@ -135,9 +139,10 @@ impl EmbeddedRelay {
             RELAY_PRIVATE.update(&profile, |stored| *stored = Some(is_private))?;
             let operator = Operator::open(&store_path(&profile))?;
             operator.set_private(is_private)?;
+            stores::note_all(&profile);
             work(&operator, &profile, now_ms)
-        })
-        .await?
+        });
+        outcome.await?.map_err(|error| error.in_file(&path))
     }
 }
 

@@ -5,7 +5,7 @@
 //! next call finds or becomes the new one.
 
 use std::io;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileError};
@@ -23,9 +23,10 @@ use crate::api::json::{decode, encode};
 use crate::client::Client;
 use crate::error::{Error, ErrorCode};
 use crate::profile;
+use crate::profile::keychain_wait::{KEYCHAIN_POLL_INTERVAL, KeychainWait};
 use crate::profile::keys;
 use crate::profile::setup::{Mode, Setup};
-use crate::runtime::blocking;
+use crate::runtime::{blocking, lock};
 use crate::view::event::Event;
 use crate::view::*;
 
@@ -48,6 +49,8 @@ pub struct Connection {
     setup: Setup,
     ask_passphrase: PassphraseSource,
     passphrase: OnceLock<Option<Zeroizing<String>>>,
+    /// Why a daemon last waited for the keychain.
+    keychain_trouble: Mutex<Option<Error>>,
     route: tokio::sync::Mutex<Option<Route>>,
     events: broadcast::Sender<Box<Event>>,
     incoming: tokio::sync::Mutex<broadcast::Receiver<Box<Event>>>,
@@ -87,6 +90,7 @@ impl Connection {
             setup,
             ask_passphrase,
             passphrase: OnceLock::new(),
+            keychain_trouble: Mutex::default(),
             route: tokio::sync::Mutex::default(),
             events,
             incoming: incoming.into(),
@@ -261,30 +265,35 @@ impl Connection {
         };
         match profile.key_store() {
             None => return Err(ErrorCode::ProfileMissing.into()),
-            // Others shouldn't wait for the profile while the user types.
+            // Others shouldn't wait for the profile while the user types, here or at a keychain.
             Some(KeyStoreKind::PassphraseFile) if self.passphrase.get().is_none() => {
                 drop(profile);
                 self.passphrase();
                 return Ok(None);
             }
+            Some(KeyStoreKind::Keychain) if !self.is_keychain_ready().await? => {
+                drop(profile);
+                return self.wait_for_keychain().await.map(|()| None);
+            }
             Some(_) => {}
         }
-        let (keychain, passphrase) = (
-            Arc::clone(&self.setup.keychain),
-            self.passphrase.get().cloned().flatten(),
-        );
+        let (setup, passphrase) = (self.setup.clone(), self.passphrase.get().cloned().flatten());
         let (keys, profile) = blocking(move || {
-            (
-                keys::open(
-                    &profile,
-                    keychain,
-                    passphrase.as_ref().map(|given| given.as_str()),
-                ),
-                profile,
-            )
+            let passphrase = passphrase.as_ref().map(|given| given.as_str());
+            (keys::open(&profile, &setup, passphrase), profile)
         })
         .await?;
-        let (keys, server) = (keys?, Server::new(Client::new(self.setup.clone())));
+        let keys = match keys {
+            // A keychain may go away again, or show that it is locked only when it is read.
+            Err(error) if self.setup.mode == Mode::Resident && is_passing(&error) => {
+                drop(profile);
+                self.report_wait(error);
+                sleep(KEYCHAIN_POLL_INTERVAL).await;
+                return Ok(None);
+            }
+            keys => keys?,
+        };
+        let server = Server::new(Client::new(self.setup.clone()));
         if let Err(error) = server.start_unlocked(profile, keys).await {
             server.close().await;
             return Err(error);
@@ -296,10 +305,40 @@ impl Connection {
         }))
     }
 
+    async fn is_keychain_ready(&self) -> Result<bool, Error> {
+        let keychain = Arc::clone(&self.setup.keychain);
+        Ok(blocking(move || keychain.probe()).await?.is_ok())
+    }
+
+    /// Lets a command's user unlock the keychain. A daemon waits for as long as that takes.
+    async fn wait_for_keychain(&self) -> Result<(), Error> {
+        let keychain = Arc::clone(&self.setup.keychain);
+        if self.setup.mode != Mode::Resident {
+            return Ok(blocking(move || keychain.check().and_then(|()| keychain.probe())).await??);
+        }
+        let mut wait = KeychainWait::default();
+        while let Err(error) = wait.poll(&keychain).await {
+            self.report_wait(error.into());
+            sleep(KEYCHAIN_POLL_INTERVAL).await;
+        }
+        Ok(())
+    }
+
+    fn report_wait(&self, error: Error) {
+        if lock(&self.keychain_trouble).replace(error.clone()).as_ref() != Some(&error) {
+            (self.setup.on_keychain_wait)(error);
+        }
+    }
+
     fn passphrase(&self) -> Option<&str> {
         let given = self.passphrase.get_or_init(&self.ask_passphrase);
         given.as_ref().map(|given| given.as_str())
     }
+}
+
+/// Whether a keychain's error can end without the user answering a prompt of this program.
+fn is_passing(error: &Error) -> bool {
+    error.code == ErrorCode::KeychainUnusable && error.reason != "dismissed"
 }
 
 /// Takes a profile's lock, from a command if need be, or connects to the program that keeps it.

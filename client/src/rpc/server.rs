@@ -11,8 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use sealpost_engine::keys::KeyStore;
-use sealpost_engine::profile::{KeyStoreKind, Profile};
+use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileKeys};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::io::{
@@ -124,7 +123,7 @@ impl Server {
     pub(super) async fn start_unlocked(
         self: &Arc<Self>,
         profile: Profile,
-        keys: Arc<dyn KeyStore>,
+        keys: Arc<ProfileKeys>,
     ) -> Result<(), Error> {
         let _lifecycle = self.client.context.lifecycle.lock().await;
         let profile = self.client.hold(profile);
@@ -362,7 +361,7 @@ impl Peer {
         };
         let mut changes = context.watch();
         while !is_ready() && changes.changed().await.is_ok() {}
-        Ok(context.opened_data().map_err(|_| ErrorCode::Locked)?.0)
+        Ok(context.opened().map_err(|_| ErrorCode::Locked)?.0)
     }
 
     /// Closes the client if it only holds the profile for a command.

@@ -210,7 +210,7 @@ async fn where_no_group_opens_a_backup_comes_back_and_what_is_readable_goes_out(
     assert!(view.failure.is_some(), "the damaged one is still named");
     assert_eq!(app.messages(&view.groups[0].id).await.len(), 2);
     assert_eq!(std::fs::read(&path).unwrap(), damaged);
-    // Now there is something to read. A backup isn't replaced by it, and none is made of less.
+    // Now there is something to read. A backup isn't replaced by it.
     *app.window.file.lock().unwrap() = Some(text.clone());
     let read = app.controller.export_messages().await.unwrap();
     assert_eq!((read.groups, read.messages, read.damaged), (1, 2, 1));
@@ -221,9 +221,14 @@ async fn where_no_group_opens_a_backup_comes_back_and_what_is_readable_goes_out(
     let refused = app.controller.export_messages().await.err();
     let exists = Error::new(ErrorCode::FileUnwritable).with_word("system", "entity already exists");
     assert_eq!(refused, Some(exists));
-    let refused = app.controller.back_up(backup("four plain words")).await;
-    assert_eq!(refused.err(), Some(ErrorCode::BackupWouldReplace.into()));
     assert_eq!(std::fs::read(&kept).unwrap(), was);
+    // The restored group has all that the earlier backup has.
+    let made = app
+        .controller
+        .back_up(backup("four plain words"))
+        .await
+        .unwrap();
+    assert!(made.kept.is_none() && made.backup.left_out == 1);
     // Without the damaged one a backup is whole again.
     app.controller.retire_damaged_groups().await.unwrap();
     let view = app.controller.view().await;

@@ -164,6 +164,7 @@ async fn a_profile_of_a_newer_version_is_refused_with_both_versions() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_profile_that_can_not_be_read_is_no_fresh_start() {
     let failure = start_with(|profile| {
+        fs::remove_file(profile.join("profile.json.copy")).unwrap();
         let path = profile.join("profile.json");
         (path, b"{ \"format\": ".to_vec())
     })
@@ -183,8 +184,6 @@ async fn group_data_that_can_not_be_read_is_said_and_left_alone() {
         (store, content)
     })
     .await;
-    let damaged = Error::new(ErrorCode::Storage)
-        .with_word("kind", "damaged")
-        .with_reason("damaged");
-    assert_eq!(failure, damaged);
+    assert!(failure.code == ErrorCode::Storage && failure.is_damage());
+    assert!(failure.path.unwrap().contains("trueseal_"));
 }

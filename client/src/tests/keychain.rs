@@ -1,4 +1,5 @@
 use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore};
+use sha2::{Digest as _, Sha256};
 
 use super::*;
 use crate::view::{KeychainTrouble, Passphrase, Screen};
@@ -7,6 +8,34 @@ fn passphrase(text: &str) -> Passphrase {
     Passphrase {
         passphrase: text.to_owned(),
     }
+}
+
+/// Lets the minute pass after which only the keychain has the profile's secret.
+async fn confirm_secret(app: &App) {
+    app.clock.advance(60_000);
+    let pending = app
+        .controller
+        .context
+        .setup
+        .directory()
+        .join("secret.pending");
+    until("the secret is confirmed", || !pending.exists()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn late_keychain_opens_the_profile_without_a_click_unless_the_user_has_locked_it() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    app.start_group().await;
+    app.keychain.fail_with(Some(KeyStoreError::Missing));
+    let app = app.restart(data.path(), "default").await;
+    assert_eq!(app.controller.view().await.screen, Screen::Keychain);
+    app.keychain.fail_with(None);
+    let context = &app.controller.context;
+    until("the profile opens", || context.opened().is_ok()).await;
+    assert_eq!(app.controller.view().await.groups.len(), 1);
+    app.controller.client.lock().await.unwrap();
+    assert!(!context.access().awaits_keychain);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -85,15 +114,16 @@ async fn keys_that_are_gone_never_lead_to_a_fresh_identity() {
     let group = app.start_group().await;
     let me = app.group(&group).await.me.id;
     let full = Arc::clone(&app.keychain);
+    confirm_secret(&app).await;
     app.controller.quit().await;
     drop(app);
 
     let emptied = Arc::new(MemoryStore::new());
     let app = App::start(data.path(), "default", &emptied).await;
     let view = app.controller.view().await;
-    let shown = view.keychain.expect("it says what is wrong");
-    assert_eq!(shown.kind, KeychainTrouble::Damaged);
-    assert!(!shown.may_choose_passphrase, "there are keys somewhere");
+    assert_eq!(view.screen, Screen::Failed);
+    let failure = view.failure.expect("it says what is wrong");
+    assert!(failure.reason == "keysMissing" && failure.path.unwrap().contains(&group));
     assert!(view.groups.is_empty() && emptied.is_empty());
     let refused = app
         .controller
@@ -112,12 +142,13 @@ async fn who_renames_the_directory_of_lost_keys_can_begin_anew() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
     app.start_group().await;
+    confirm_secret(&app).await;
     app.controller.quit().await;
 
     let emptied = Arc::new(MemoryStore::new());
     let app = App::start(data.path(), "default", &emptied).await;
     let view = app.controller.view().await;
-    assert_eq!(view.screen, Screen::Keychain);
+    assert_eq!(view.screen, Screen::Failed);
     app.controller.quit().await;
     let shown = view.settings.data_directory;
     std::fs::rename(&shown, format!("{shown}-old")).unwrap();
@@ -129,25 +160,22 @@ async fn who_renames_the_directory_of_lost_keys_can_begin_anew() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_of_a_newer_version_are_not_called_damaged_and_both_formats_are_named() {
-    /// Answers, and holds only what this version can't read.
-    struct Newer;
-    impl KeyStore for Newer {
-        fn load(&self, _: &KeyItemName) -> Result<Option<KeyItem>, KeyStoreError> {
-            Err(KeyStoreError::TooNew { found: 9, known: 2 })
-        }
-        fn save(&self, _: &KeyItemName, _: &KeyItem) -> Result<(), KeyStoreError> {
-            panic!("keys were written over")
-        }
-        fn remove(&self, _: &KeyItemName) -> Result<(), KeyStoreError> {
-            panic!("keys were removed")
-        }
-    }
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
     app.start_group().await;
-    let (profile, _) = app.controller.context.opened().unwrap();
+    let (profile, keys) = app.controller.context.opened().unwrap();
     app.controller.client.groups.close().await;
-    app.controller.client.open((profile, Arc::new(Newer))).await;
+    let group = profile.namespaces().unwrap().remove(0);
+    let mut item = b"SPK\x09".to_vec();
+    item.extend([0; 17]);
+    let check = Sha256::new_with_prefix("sealpost key item check v1\0").chain_update(&item);
+    item.extend(&check.finalize()[..8]);
+    keys.save(
+        &KeyItemName::group(&profile.id(), &group),
+        &KeyItem::from_bytes(item),
+    )
+    .unwrap();
+    app.controller.client.open((profile, keys)).await;
     let view = app.controller.view().await;
     let named = Error::new(ErrorCode::KeysTooNew)
         .with_number("found", 9)

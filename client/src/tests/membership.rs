@@ -83,7 +83,8 @@ async fn a_name_travels_and_a_group_that_is_over_can_be_deleted() {
     let data = files
         .filter_map(|file| file.ok()?.file_name().into_string().ok())
         .filter(|name| name.contains(&pair.phone_group));
-    assert_eq!((kept, data.collect::<Vec<_>>()), (0, vec![]));
+    // The profile's secret stays.
+    assert_eq!((kept, data.collect::<Vec<_>>()), (1, vec![]));
     let Pair { phone, _data, .. } = pair;
     let phone = phone.restart(_data.path(), "phone").await;
     assert!(phone.controller.view().await.groups.is_empty());

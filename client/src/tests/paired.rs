@@ -2,8 +2,8 @@
 //!
 //! The tests' keychains live in memory, so their items are written beside the profiles.
 
-use sealpost_engine::keys::KeyFileStore;
-use sealpost_engine::profile::Profile;
+use sealpost_engine::keys::{KeyFileStore, key_file};
+use sealpost_engine::profile::{Profile, ProfileKeys, RootStore};
 use tempfile::TempDir;
 
 use super::*;
@@ -16,7 +16,10 @@ pub(super) async fn close(pair: Pair) -> TempDir {
         let setup = &app.controller.context.setup;
         let profile = Profile::open(&setup.data_dir, &setup.profile).unwrap();
         let file = KeyFileStore::create(&key_file(&profile)).unwrap();
-        copy_keys(&profile, &*app.keychain, &file);
+        for name in app.keychain.names() {
+            file.save(&name, &app.keychain.load(&name).unwrap().unwrap())
+                .unwrap();
+        }
     }
     pair._data
 }
@@ -40,8 +43,17 @@ async fn start(data: &Path, name: &str) -> (App, String) {
     let keychain = Arc::new(MemoryStore::new());
     let profile = Profile::open(data, name).unwrap();
     let path = key_file(&profile);
-    copy_keys(&profile, &KeyFileStore::open(&path).unwrap(), &*keychain);
-    std::fs::remove_file(path).unwrap();
+    // Moving the secret leaves the markers of the last runs behind, which is harmless.
+    let file = RootStore::File(Arc::new(KeyFileStore::open(&path).unwrap()));
+    let keys = ProfileKeys::open(
+        &profile,
+        file,
+        Arc::new(sealpost_engine::clock::SystemClock),
+    )
+    .unwrap();
+    keys.move_to(RootStore::Keychain(keychain.clone()), || Ok::<_, Error>(()))
+        .unwrap();
+    key_file::remove(&path).unwrap();
     drop(profile);
     let app = App::start(data, name, &keychain).await;
     let group = app.controller.view().await.groups.remove(0).id;
@@ -50,14 +62,4 @@ async fn start(data: &Path, name: &str) -> (App, String) {
 
 fn key_file(profile: &Profile) -> PathBuf {
     profile.directory().with_extension("keys")
-}
-
-fn copy_keys(profile: &Profile, from: &dyn KeyStore, to: &dyn KeyStore) {
-    let (id, groups) = (profile.id(), profile.namespaces().unwrap());
-    let of_groups = groups.iter().map(|group| KeyItemName::group(&id, group));
-    for name in of_groups.chain(KeyItemName::of_profile(&id)) {
-        if let Some(item) = from.load(&name).unwrap() {
-            to.save(&name, &item).unwrap();
-        }
-    }
 }

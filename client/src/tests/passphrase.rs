@@ -28,7 +28,7 @@ async fn keys_move_to_a_passphrase_and_back_with_all_that_they_open() {
     let app = App::fresh(data.path(), "default").await;
     let group = app.start_group().await;
     let me = app.group(&group).await.me.id;
-    assert_eq!(app.keychain.len(), 2, "a group's item and the relay's");
+    assert_eq!(app.keychain.len(), 1, "the profile's secret");
 
     let short = app.controller.change_passphrase(change("", "short")).await;
     assert_eq!(code(short), Some(ErrorCode::PassphraseTooShort));
@@ -69,7 +69,7 @@ async fn keys_move_to_a_passphrase_and_back_with_all_that_they_open() {
         .remove_passphrase(passphrase("the second one"))
         .await
         .unwrap();
-    assert_eq!(app.keychain.len(), 2);
+    assert_eq!(app.keychain.len(), 1);
     let app = app.restart(data.path(), "default").await;
     assert_eq!(app.controller.view().await.screen, Screen::Ready);
     assert_eq!(app.group(&group).await.me.id, me);
@@ -234,6 +234,7 @@ async fn a_damaged_key_file_is_not_blamed_on_the_keychain() {
     let path = controller.context.opened().unwrap().0.key_file_path();
     let whole = std::fs::read(&path).unwrap();
     std::fs::write(&path, &whole[..whole.len() / 2]).unwrap();
+    std::fs::remove_file(path.with_added_extension("copy")).unwrap();
     let unusable = Err(Error::new(ErrorCode::KeyFileUnusable).with_reason("damaged"));
     controller.lock().await.unwrap();
     assert_eq!(controller.unlock(passphrase(WORDS)).await, unusable);

@@ -159,13 +159,17 @@ async fn a_relay_whose_key_is_gone_is_not_given_another_one() {
         .await
         .unwrap();
     app.controller.quit().await;
-    let emptied = Arc::new(MemoryStore::new());
-    let app = App::start(data.path(), "default", &emptied).await;
+    let files =
+        ["relay.keys", "relay.keys.copy"].map(|name| data.path().join("default").join(name));
+    files
+        .iter()
+        .for_each(|file| std::fs::remove_file(file).unwrap());
+    let app = App::start(data.path(), "default", &app.keychain).await;
     let view = app.controller.view().await;
     assert_eq!(view.relay.state, RelayState::Failed);
     let failure = view.relay.failure.expect("it says why");
     assert_eq!(failure.code, ErrorCode::KeychainUnusable);
-    assert!(emptied.is_empty(), "nothing was written");
+    assert!(!files[0].exists(), "nothing was written");
 }
 
 #[tokio::test(flavor = "multi_thread")]

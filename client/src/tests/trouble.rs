@@ -58,7 +58,8 @@ async fn a_group_that_is_damaged_is_not_tried_again_and_another_failure_stays() 
     let view = app.controller.view().await;
     let damaged = Error::new(ErrorCode::Storage)
         .with_word("kind", "damaged")
-        .with_reason("damaged");
+        .with_reason("damaged")
+        .in_file(&data.path().join("default").join("trueseal_other.db"));
     assert_eq!((view.screen, view.failure), (Screen::Ready, Some(damaged)));
 }
 

@@ -13,7 +13,11 @@ async fn profile_to_upgrade(data: &Path) -> Setup {
     let group = Namespace::parse(&app.start_group().await).unwrap();
     let context = &app.controller.context;
     let (setup, id) = (context.setup.clone(), context.profile().unwrap().id());
-    let item = app.keychain.load(&KeyItemName::group(&id, &group));
+    let item = context
+        .opened()
+        .unwrap()
+        .1
+        .load(&KeyItemName::group(&id, &group));
     let keys = GroupKeys::decode(&item.unwrap().unwrap(), &id).unwrap();
     drop(app);
     let database = rusqlite::Connection::open(database_path(&setup.directory(), &group)).unwrap();

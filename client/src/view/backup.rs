@@ -6,6 +6,8 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
+use crate::error::Error;
+
 use super::Passphrase;
 
 /// What is done with the data at the moment, and how far it is.
@@ -62,6 +64,19 @@ pub struct BackupSummary {
     pub file_bytes: u64,
     /// The messages whose files were asked for, but aren't in it.
     pub missing: Vec<MissingFiles>,
+    /// The earlier backup of that name, if it was renamed and not replaced.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub kept: Option<KeptBackup>,
+}
+
+/// An earlier backup that a new one couldn't replace.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+pub struct KeptBackup {
+    /// Its new path.
+    pub file: String,
+    /// `passphrase` or `unreadable`; or what only it has: `groups`, `messages`, `files` or `phones`.
+    pub reason: String,
 }
 
 /// A message whose files aren't on this device, have changed or were cancelled.
@@ -172,6 +187,48 @@ pub struct RestoredBackup {
     pub groups: u64,
     /// How many messages.
     pub messages: u64,
+    /// The ids of the groups that go on, because they had no other computer.
+    #[serde(default)]
+    pub continued: Vec<String>,
+    /// The names of the phones that came back, and have to be paired again.
+    #[serde(default)]
+    pub phones: Vec<String>,
+}
+
+/// The arguments of `check_profile`.
+#[derive(Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct CheckProfile {
+    /// Whether to rename the damaged files, and continue without them.
+    #[serde(default)]
+    pub set_aside: bool,
+}
+
+/// A file of the profile about which `check_profile` has something to say.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+pub struct CheckedFile {
+    /// Its absolute path.
+    pub path: String,
+    /// What is the matter with it.
+    pub state: FileCondition,
+    /// Why it is damaged or was set aside.
+    pub error: Option<Error>,
+}
+
+/// What `check_profile` has found or done.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub enum FileCondition {
+    /// It is missing, unreadable or without its key.
+    Damaged,
+    /// It was damaged, and this call has renamed it.
+    SetAside,
+    /// It was damaged, and has been replaced by its second copy.
+    Repaired,
+    /// It was set aside earlier, or is what a repair read from.
+    Kept,
+    /// Another program has made it, and it is ignored.
+    Foreign,
 }
 
 /// The arguments of `read_backup`.

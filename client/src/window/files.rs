@@ -45,7 +45,7 @@ impl WindowSession {
     }
 
     pub(super) async fn restore_picked(&self, passphrase: &str) -> Result<RestoredBackup, Error> {
-        self.context.opened_data()?;
+        self.context.opened()?;
         let path = self
             .state()
             .chosen_backup

@@ -1,6 +1,6 @@
 //! Checks a backup's destination and manages its temporary file.
 //!
-//! A backup may overwrite only an older backup, and only if the new one lacks no group. The
+//! A backup may take the place only of another backup, which is renamed if it has to stay. The
 //! temporary file has a random name and is locked while it is written, so concurrent backups to one
 //! destination don't collide. Cleanup removes only this program's own unlocked temporary files.
 
@@ -8,12 +8,13 @@ use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
+use std::time::UNIX_EPOCH;
 
 use rand_core::CryptoRng;
 
 use super::BackupError;
 use super::seal::MAGIC;
-use crate::os::durable_file;
+use crate::os::{durable_file, utc};
 
 /// Ends the name of a backup that isn't whole yet; before it stand a point and so many digits.
 const UNFINISHED: &str = ".part";
@@ -43,15 +44,36 @@ impl Place {
         })
     }
 
-    /// Whether a backup may be put here.
-    pub(crate) fn check(&self, is_incomplete: bool) -> Result<(), BackupError> {
+    /// Returns the path of the backup that is here, if there is one. Fails for any other file.
+    pub(crate) fn earlier(&self) -> Result<Option<&Path>, BackupError> {
         match fs::symlink_metadata(&self.path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(BackupError::of_writing(error)),
             Ok(found) if !found.is_file() || !is_backup(&self.path) => Err(BackupError::Occupied),
-            Ok(_) if is_incomplete => Err(BackupError::WouldReplaceWhole),
-            Ok(_) => Ok(()),
+            Ok(_) => Ok(Some(&self.path)),
         }
+    }
+
+    /// Renames the backup that is here with its date, or else that of its file. Returns the new path.
+    pub(crate) fn keep_earlier(&self, made_at_ms: Option<u64>) -> Result<PathBuf, BackupError> {
+        let modified_ms = || {
+            let modified = fs::metadata(&self.path).ok()?.modified().ok()?;
+            u64::try_from(modified.duration_since(UNIX_EPOCH).ok()?.as_millis()).ok()
+        };
+        let time = utc::to_text(made_at_ms.or_else(modified_ms).unwrap_or_default());
+        let date = String::from_iter(time.chars().take_while(|c| c.is_ascii_digit() || *c == '-'));
+        let dated = |number: u32| {
+            let mut name = self.path.file_stem().unwrap_or_default().to_owned();
+            name.push(format!(".{date}"));
+            name.extend((number > 1).then(|| OsString::from(format!("-{number}"))));
+            let path = self.folder.join(name);
+            path.with_added_extension(self.path.extension().unwrap_or_default())
+        };
+        let mut paths = (1..=u32::MAX).map(dated);
+        let kept = paths.find(|path| fs::symlink_metadata(path).is_err());
+        let kept = kept.ok_or(BackupError::Occupied)?;
+        fs::rename(&self.path, &kept).map_err(BackupError::of_writing)?;
+        Ok(kept)
     }
 
     /// Whether a text may be put here: in place of another file, but not of a backup.

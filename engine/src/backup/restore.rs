@@ -10,11 +10,12 @@ use std::io::{BufReader, Read};
 use std::path::{Path, PathBuf};
 
 use rand_core::CryptoRng;
+use sealpost_protocol::address::RelayAddress;
 
 use super::record::read;
 use super::seal::Opener;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
-use crate::core::backup_record::{GroupPart, Kind, ProfilePart};
+use crate::core::backup_record::{GroupPart, Kind, PhonePart, ProfilePart};
 use crate::core::error::StorageFault;
 use crate::core::namespace::Namespace;
 use crate::group::store::{HistoryWriter, RestoreFault, TIME_MS_MAX};
@@ -33,10 +34,45 @@ const UNFINISHED: &str = "restore.new";
 pub struct Restored {
     /// The places of the groups.
     pub groups: Vec<Namespace>,
+    /// What the backup says of each of them, in the same order.
+    pub origins: Vec<RestoredGroup>,
+    /// The phones that were paired.
+    pub phones: Vec<PhonePart>,
     /// How much it is.
     pub counts: Counts,
     /// When the backup was made.
     pub made_at_ms: u64,
+}
+
+/// What a restored group was when the backup was made.
+#[derive(Clone)]
+pub struct RestoredGroup {
+    /// The id that it had; empty in a backup of release 0.4 or earlier.
+    pub id: String,
+    /// Whether it was going on, with no other computer.
+    pub was_alone: bool,
+    /// Its relay, if it was alone and used a server.
+    pub server: Option<RelayAddress>,
+    /// Its timer, in seconds.
+    pub lifetime_s: Option<u32>,
+}
+
+/// Finds out whether a group was alone. Without the backup's word, it was if nothing in its history
+/// comes from another computer or concerns one.
+struct Origin {
+    part: GroupPart,
+    has_others: bool,
+}
+
+impl From<Origin> for RestoredGroup {
+    fn from(Origin { part, has_others }: Origin) -> Self {
+        Self {
+            id: part.id,
+            lifetime_s: part.lifetime_s,
+            was_alone: part.is_alone.unwrap_or(!has_others),
+            server: part.server.and_then(|text| RelayAddress::parse(&text).ok()),
+        }
+    }
 }
 
 /// Restores the backup at `path`: each of its groups becomes a new one of the profile, with
@@ -119,7 +155,7 @@ pub fn clear_unfinished(profile: &Profile, key_store: &dyn KeyStore) -> Result<(
         return Ok(());
     }
     let in_use = profile.namespaces()?;
-    for namespace in list_namespaces(&folder)? {
+    for namespace in list_namespaces(&folder, false)? {
         if !in_use.contains(&namespace) {
             key_store.remove(&KeyItemName::group(&profile.id(), &namespace))?;
             // A commit that was taken back may have moved the group's files already.
@@ -165,7 +201,7 @@ impl<'a> Staging<'a> {
         };
         progress.expect(head.messages);
         progress.expect_bytes(head.file_bytes);
-        let mut groups = Vec::new();
+        let (mut groups, mut origins) = (Vec::new(), Vec::<Origin>::new());
         let mut messages = 0_u64;
         let mut writer: Option<HistoryWriter> = None;
         let mut files = PathBuf::new();
@@ -176,6 +212,9 @@ impl<'a> Staging<'a> {
             if let Some(ended) = copy.take_if(|_| !matches!(record, Kind::Chunk(_))) {
                 ended.finish().map_err(of_copy)?;
             }
+            if let Some(origin) = origins.last_mut() {
+                origin.has_others |= is_about_others(&record);
+            }
             match (record, writer.as_mut()) {
                 (Kind::Group(group), _) => {
                     finish_writer(writer.take(), &head)?;
@@ -185,6 +224,10 @@ impl<'a> Staging<'a> {
                     let (namespace, fresh) = self.make_group(&group, rng)?;
                     files = files_path(&self.folder, namespace.as_str());
                     groups.push(namespace);
+                    origins.push(Origin {
+                        part: group,
+                        has_others: false,
+                    });
                     writer = Some(fresh);
                 }
                 (Kind::Message(message), Some(writer)) => {
@@ -206,7 +249,7 @@ impl<'a> Staging<'a> {
         }
         from.finish()?;
         finish_writer(writer, &head)?;
-        Ok(outcome(&head, groups, messages))
+        Ok(outcome(head, groups, origins, messages))
     }
 
     /// The store first, then its keys: what is found in the folder names the keys to remove.
@@ -278,7 +321,20 @@ fn of_copy(error: TransferError) -> BackupError {
     }
 }
 
-fn outcome(head: &ProfilePart, groups: Vec<Namespace>, messages: u64) -> (Restored, Plan) {
+const fn is_about_others(record: &Kind) -> bool {
+    match record {
+        Kind::Message(message) => !message.own || !message.deliveries.is_empty(),
+        Kind::Note(note) => !note.is_me || !note.is_added,
+        _ => false,
+    }
+}
+
+fn outcome(
+    head: ProfilePart,
+    groups: Vec<Namespace>,
+    origins: Vec<Origin>,
+    messages: u64,
+) -> (Restored, Plan) {
     let counts = Counts {
         groups: groups.len() as u64,
         messages,
@@ -295,6 +351,8 @@ fn outcome(head: &ProfilePart, groups: Vec<Namespace>, messages: u64) -> (Restor
     };
     let restored = Restored {
         groups,
+        origins: origins.into_iter().map(RestoredGroup::from).collect(),
+        phones: head.phones,
         counts,
         made_at_ms: head.made_at_ms.min(TIME_MS_MAX),
     };

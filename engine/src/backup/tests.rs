@@ -69,12 +69,12 @@ impl Home {
         .unwrap()
     }
 
-    /// The names in the profile's folder, other than `lock` and `profile.json`.
+    /// The names in the profile's folder, other than `lock` and the two `profile.json`.
     fn rest(&self) -> Vec<String> {
         let entries = fs::read_dir(self.folder.path().join("default")).unwrap();
         let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
         let mut rest: Vec<_> = names
-            .filter(|name| name != "lock" && name != "profile.json")
+            .filter(|name| !["lock", "profile.json", "profile.json.copy"].contains(&name.as_str()))
             .collect();
         rest.sort();
         rest
@@ -163,8 +163,17 @@ async fn back_up_with(
     }
     let settings = portable_settings(profile);
     let contents = Contents {
-        groups: groups.clone(),
-        left_out: 0,
+        groups: groups
+            .iter()
+            .zip(profile.namespaces().unwrap())
+            .map(|(engine, id)| SourceGroup {
+                id: id.as_str().to_owned(),
+                engine: engine.clone(),
+                is_hosted_here: false,
+            })
+            .collect(),
+        deleted_groups: [].into(),
+        phones: Some(Vec::new()),
         device_name: Some("Laptop".to_owned()),
         settings,
         now_ms: 77,
@@ -172,7 +181,7 @@ async fn back_up_with(
     let (to, runtime) = (to.to_owned(), Handle::current());
     let made = tokio::task::spawn_blocking(move || {
         let writer = BackupWriter::new(&contents, &[], &progress, &runtime);
-        let written = writer.write_file(&to, PASSPHRASE, &mut crate::os::system_rng());
+        let written = writer.write_file(&to, PASSPHRASE, &[], &mut crate::os::system_rng());
         written.map(|written| written.counts)
     });
     let made = made.await.unwrap();

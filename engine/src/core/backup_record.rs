@@ -48,6 +48,29 @@ pub(crate) struct ProfilePart {
     /// The expected size of all files in the backup, also for showing the progress.
     #[prost(uint64, tag = "5")]
     pub(crate) file_bytes: u64,
+    #[prost(message, repeated, tag = "6")]
+    pub(crate) phones: Vec<PhonePart>,
+}
+
+/// A paired phone in a backup. It has no keys, so the phone has to be paired again.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+#[prost(skip_debug)]
+pub struct PhonePart {
+    /// The id that it keeps however often it pairs.
+    #[prost(string, tag = "1")]
+    pub id: String,
+    /// Its name.
+    #[prost(string, tag = "2")]
+    pub name: String,
+    /// The ids of the backup's groups that it sees.
+    #[prost(string, repeated, tag = "3")]
+    pub groups: Vec<String>,
+    /// Whether it also sees the groups that come later.
+    #[prost(bool, tag = "4")]
+    pub sees_later_groups: bool,
+    /// The mailboxes with which its messages are marked, in hex, oldest first.
+    #[prost(string, repeated, tag = "5")]
+    pub mailboxes: Vec<String>,
 }
 
 /// The record that starts a group's section of the backup.
@@ -58,6 +81,18 @@ pub(crate) struct GroupPart {
     pub(crate) name: Option<String>,
     #[prost(uint64, tag = "2")]
     pub(crate) read_position: u64,
+    /// The group's id in its profile. Release 0.4 and earlier wrote neither this nor what follows.
+    #[prost(string, tag = "3")]
+    pub(crate) id: String,
+    /// Whether the group was going on, with no other computer.
+    #[prost(bool, optional, tag = "4")]
+    pub(crate) is_alone: Option<bool>,
+    /// The address of such a group's relay, unless that ran on the same computer.
+    #[prost(string, optional, tag = "5")]
+    pub(crate) server: Option<String>,
+    /// The group's timer, in seconds.
+    #[prost(uint32, optional, tag = "6")]
+    pub(crate) lifetime_s: Option<u32>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

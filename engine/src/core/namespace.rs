@@ -49,6 +49,16 @@ impl Namespace {
         Self(format!("{place:06}-{tail}"))
     }
 
+    /// Whether this is a [generated](Self::fresh) namespace with something appended, as in the name
+    /// that a sync client gives to its copy of a file.
+    pub(crate) fn extends_generated(&self) -> bool {
+        let Some((place, tail)) = self.0.split_once('-') else {
+            return false;
+        };
+        let random = tail.bytes().take_while(|byte| ALPHABET.contains(byte));
+        place.len() == 6 && self.place().is_some() && random.count() >= 16 && tail.len() > 16
+    }
+
     /// The number that [`Self::fresh`] put in front, if there is one.
     #[must_use]
     pub fn place(&self) -> Option<u32> {

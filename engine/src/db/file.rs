@@ -6,6 +6,7 @@ use std::{fs, io};
 use super::io_fault;
 use crate::core::error::StorageFault;
 use crate::os::durable_file;
+pub(crate) use crate::os::durable_file::beside;
 
 /// The maximum number of damaged copies of one database. Once it is reached, repairs fail.
 const KEPT_MAX: u32 = 100;
@@ -19,11 +20,17 @@ pub(crate) fn exists(path: &Path) -> Result<bool, StorageFault> {
     }
 }
 
-/// Moves the store at `path` aside, to the next free `.damaged-N` name.
+/// Moves whatever is left of the store at `path` aside, to the next free `.damaged-N` name.
 pub(crate) fn retire(path: &Path) -> Result<(), StorageFault> {
-    copy(path, &next_damaged_path(path)?)
-        .and_then(|()| remove(path))
-        .map_err(|error| io_fault(&error))
+    let kept = next_damaged_path(path)?;
+    // The WAL goes first, because SQLite would replay it into a new file.
+    for suffix in ["-shm", "-wal", ""] {
+        match durable_file::rename(&beside(path, suffix), &beside(&kept, suffix)) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(io_fault(&error)),
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// Returns the first unused path of the form `PATH.damaged-N`.
@@ -32,12 +39,6 @@ pub(crate) fn next_damaged_path(path: &Path) -> Result<PathBuf, StorageFault> {
         .map(|number| beside(path, &format!(".damaged-{number}")))
         .find(|kept| !kept.exists())
         .ok_or(StorageFault::Damaged)
-}
-
-pub(crate) fn beside(path: &Path, suffix: &str) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push(suffix);
-    name.into()
 }
 
 /// Copies a database with the WAL that belongs to it.

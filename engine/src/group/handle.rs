@@ -44,6 +44,7 @@ mod offers;
 pub(crate) mod outgoing;
 mod own_delivery;
 mod relays;
+mod revival;
 mod roll_call;
 mod roster;
 mod search;

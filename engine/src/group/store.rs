@@ -69,8 +69,10 @@ pub(crate) use self::search::Query;
 pub(crate) use self::upgrade::OnUpgrade;
 use crate::core::error::StorageFault;
 use crate::core::group::conversation::{Resendable, Written};
+use crate::core::group::issue::DeliveryIssue;
 use crate::core::group::message::AppMessageId;
 use crate::core::group::step::{Lookup, LookupError, StoredContent};
+use crate::core::status::Phase;
 #[cfg(test)]
 use crate::db::encrypted::key_text;
 use crate::db::encrypted::{configure, connect};
@@ -155,6 +157,25 @@ impl Store {
     pub(crate) fn identity(&self) -> Result<IdentityId, StorageFault> {
         let identity = self.connection.value("SELECT identity FROM device", [])?;
         Ok(IdentityId::from_bytes(identity))
+    }
+
+    /// The group's timer, in seconds.
+    pub(crate) fn lifetime_s(&self) -> Result<Option<u32>, StorageFault> {
+        self.connection.value("SELECT lifetime_s FROM device", [])
+    }
+
+    /// Lets a history that belongs to no group take new messages, as a new group does.
+    pub(crate) fn make_group_of_one(&self, lifetime_s: Option<u32>) -> Result<(), StorageFault> {
+        let sql = "UPDATE device SET was_member = 0, lifetime_s = ?2 WHERE phase = ?1";
+        self.connection
+            .write(sql, (Phase::NotJoined.code(), lifetime_s))
+    }
+
+    /// Dismisses the issues that another copy of this device has caused.
+    pub(crate) fn remove_copy_issues(&self) -> Result<(), StorageFault> {
+        let sql = "DELETE FROM delivery_issue WHERE code = ?1";
+        self.connection
+            .write(sql, [DeliveryIssue::DeviceCopied.code()])
     }
 
     /// The configured address of the group's relay.

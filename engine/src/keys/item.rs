@@ -9,7 +9,8 @@
 //! The payload of a group is database key `[32]` · marker of the last run `[16]`, zero if there
 //! was none (not in format 1) · count `u8` · (id `[16]` · noise secret
 //! `[32]` · signing seed `[32]`) per identity; that of a relay is its secret `[32]`, that of the
-//! links and that of the wormholes their database key `[32]`.
+//! links and that of the wormholes their database key `[32]`. [`super::ProfileKeys`] adds two kinds:
+//! the profile's secret `[32]`, and the markers of its groups' last runs.
 
 use rand_core::CryptoRng;
 use sealpost_protocol::key::{DeviceSecrets, NoiseSecret, SigningSecret};
@@ -29,6 +30,8 @@ const KIND_GROUP: u8 = 1;
 const KIND_RELAY: u8 = 2;
 const KIND_LINKS: u8 = 3;
 const KIND_WORMHOLES: u8 = 4;
+const KIND_SECRET: u8 = 5;
+const KIND_RUNS: u8 = 6;
 const CHECK_LABEL: &[u8] = b"sealpost key item check v1";
 
 /// Two during a change of identity, one otherwise.
@@ -75,6 +78,19 @@ impl KeyItemName {
             Self::links(profile),
             Self::wormholes(profile),
         ]
+    }
+
+    pub(crate) fn secret(profile: &ProfileId, id: &[u8; 16]) -> Self {
+        Self(format!("{}/secret/{}", profile.to_text(), hex::encode(id)))
+    }
+
+    pub(crate) fn runs(profile: &ProfileId) -> Self {
+        Self(format!("{}/runs", profile.to_text()))
+    }
+
+    /// The name without its profile, such as `relay` or `group/NAMESPACE`.
+    pub(crate) fn subject(&self) -> &str {
+        self.0.split_once('/').map_or("", |(_, subject)| subject)
     }
 
     /// The name as text.
@@ -142,6 +158,27 @@ impl KeyItem {
     /// As for [`Self::relay_key`].
     pub fn wormholes_key(&self, profile: &ProfileId) -> Result<Zeroizing<[u8; 32]>, KeyStoreError> {
         self.only_key(KIND_WORMHOLES, profile)
+    }
+
+    pub(crate) fn from_secret(profile: &ProfileId, secret: &[u8; 32]) -> Self {
+        Self::seal(KIND_SECRET, profile, secret)
+    }
+
+    pub(crate) fn secret(&self, profile: &ProfileId) -> Result<Zeroizing<[u8; 32]>, KeyStoreError> {
+        self.only_key(KIND_SECRET, profile)
+    }
+
+    pub(crate) fn from_runs(profile: &ProfileId, runs: &[u8]) -> Self {
+        Self::seal(KIND_RUNS, profile, runs)
+    }
+
+    pub(crate) fn runs(&self, profile: &ProfileId) -> Result<&[u8], KeyStoreError> {
+        Ok(self.payload(KIND_RUNS, profile)?.1)
+    }
+
+    /// Whether it is an undamaged item of `profile` that this version can read.
+    pub(crate) fn is_whole(&self, profile: &ProfileId) -> bool {
+        (KIND_GROUP..=KIND_RUNS).any(|kind| self.payload(kind, profile).is_ok())
     }
 
     /// The payload of an item that holds nothing but one key.
@@ -318,9 +355,9 @@ impl GroupKeys {
         self.last_run = Some(run);
     }
 
-    /// Forgets the last run: what the store knew of it is gone.
-    pub(crate) const fn forget_last_run(&mut self) {
-        self.last_run = None;
+    /// Forgets the last run, and returns it.
+    pub(crate) const fn take_last_run(&mut self) -> Option<RunMarker> {
+        self.last_run.take()
     }
 
     /// The identities held, oldest first.

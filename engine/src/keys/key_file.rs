@@ -3,7 +3,7 @@
 //! With a passphrase, the items are encrypted with ChaCha20-Poly1305 under a key derived by
 //! Argon2id (64 MiB, three passes, one lane), which stays in memory while the store is open.
 //! Without one, they are stored in plaintext with mode 0600, and a file that other users can read
-//! is refused.
+//! is refused. The file has a [second copy](twin_file).
 //!
 //! Layout: `"SPKF"` · format `u8` · protection `u8` · (memory in KiB, passes, lanes `u32`
 //! each · salt `[16]` · nonce `[12]`, with a passphrase only) · body · check `[8]`.
@@ -25,7 +25,7 @@ use super::layout::{check, checked, take, take_slice, take_u32};
 use super::passphrase::{self, Cost, NoKey};
 use super::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
 use crate::os::mutex::lock;
-use crate::os::{durable_file, system_rng};
+use crate::os::{system_rng, twin_file};
 
 const MAGIC: &[u8; 4] = b"SPKF";
 const FORMAT: u8 = 1;
@@ -40,8 +40,14 @@ const COST_MAX: Cost = Cost {
     lanes: 4,
 };
 
-/// Largest file that is read: far more than any number of groups needs.
-const FILE_BYTES_MAX: u64 = 1024 * 1024;
+/// Removes a key file and its second copy.
+///
+/// # Errors
+///
+/// One of them exists and can't be removed.
+pub fn remove(path: &Path) -> io::Result<()> {
+    twin_file::remove(path)
+}
 
 /// A key file that a passphrase protects.
 pub struct PassphraseFileStore {
@@ -114,7 +120,9 @@ impl KeyFileStore {
     /// [`KeyStoreError::TooNew`], [`KeyStoreError::WrongPassphrase`] when it has a
     /// passphrase, or [`KeyStoreError::Io`].
     pub fn open(path: &Path) -> Result<Self, KeyStoreError> {
-        refuse_exposed(path)?;
+        for copy in twin_file::paths(path).iter().filter(|copy| copy.exists()) {
+            refuse_exposed(copy)?;
+        }
         let file = Mutex::new(ItemFile::open(path, None)?);
         Ok(Self { file })
     }
@@ -171,7 +179,8 @@ struct ItemFile {
 
 impl ItemFile {
     fn create(path: &Path, protection: Protection) -> Result<Self, KeyStoreError> {
-        if fs::exists(path)? {
+        let [first, second] = twin_file::paths(path);
+        if fs::exists(first)? || fs::exists(second)? {
             return Err(KeyStoreError::AlreadyThere);
         }
         let file = Self {
@@ -184,10 +193,8 @@ impl ItemFile {
     }
 
     fn open(path: &Path, passphrase: Option<&str>) -> Result<Self, KeyStoreError> {
-        if fs::metadata(path)?.len() > FILE_BYTES_MAX {
-            return Err(KeyStoreError::Damaged);
-        }
-        let bytes = Zeroizing::new(fs::read(path)?);
+        let bytes = twin_file::read(path, |bytes| checked(CHECK_LABEL, bytes).is_ok())?;
+        let bytes = bytes.ok_or(KeyStoreError::Io(io::ErrorKind::NotFound))?;
         let (head, body) = Head::parse(&bytes)?;
         let protection = head.unlock(passphrase)?;
         let body = match (&protection, &head.sealing) {
@@ -250,11 +257,11 @@ impl ItemFile {
         }
         let check = check(CHECK_LABEL, &bytes);
         bytes.extend_from_slice(&check);
-        if bytes.len() as u64 > FILE_BYTES_MAX {
+        if bytes.len() as u64 > twin_file::BYTES_MAX {
             // What is longer is never read again, and all the keys with it.
             return Err(KeyStoreError::Io(io::ErrorKind::FileTooLarge));
         }
-        durable_file::replace(&self.path, &bytes)?;
+        twin_file::write(&self.path, &bytes)?;
         Ok(())
     }
 }
@@ -430,7 +437,7 @@ mod tests {
         store.save(&name("a"), &item("one")).unwrap();
         let store = KeyFileStore::open_or_create(&path).unwrap();
         assert!(store.load(&name("a")).unwrap().is_some());
-        fs::write(&path, b"damaged").unwrap();
+        twin_file::write(&path, b"damaged").unwrap();
         let refused = KeyFileStore::open_or_create(&path).err();
         assert_eq!(refused, Some(KeyStoreError::Damaged));
     }
@@ -441,7 +448,7 @@ mod tests {
         let path = directory.path().join("keys");
         let store = KeyFileStore::create(&path).unwrap();
         store.save(&name("a"), &item("one")).unwrap();
-        let long = item(&"x".repeat(FILE_BYTES_MAX as usize));
+        let long = item(&"x".repeat(twin_file::BYTES_MAX as usize));
         let refused = store.save(&name("b"), &long).unwrap_err();
         assert_eq!(refused, KeyStoreError::Io(io::ErrorKind::FileTooLarge));
         drop(store);
@@ -518,6 +525,7 @@ mod tests {
         let store = KeyFileStore::create(&path).unwrap();
         store.save(&name("a"), &item("secret")).unwrap();
         let good = fs::read(&path).unwrap();
+        fs::remove_file(&twin_file::paths(&path)[1]).unwrap();
         for place in 0..good.len() {
             let mut bytes = good.clone();
             bytes[place] ^= 0x20;

@@ -6,42 +6,69 @@
 //! never used. Failures are classified as *missing*, *locked* or *dismissed*.
 //!
 //! Invariants:
-//! - Items are written only to a persistent collection. A Secret Service whose default collection
-//!   is the session collection counts as missing.
-//! - A call waits indefinitely for the user to answer a prompt, but fails if the keychain exits.
+//! - Items are written only to a persistent collection.
+//! - A call waits for the user to answer a prompt until its timeout, but fails if the keychain exits.
 //! - The platform's error messages are discarded, because they may contain sensitive data.
+
+#[cfg_attr(
+    all(unix, not(target_os = "macos")),
+    path = "keychain/secret_service.rs"
+)]
+#[cfg_attr(any(target_os = "macos", windows), path = "keychain/native.rs")]
+mod platform;
 
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
+use self::platform::Platform;
 use super::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
 
 /// The service name under which the items stand.
 const SERVICE: &str = "sealpost";
 
 /// Keeps items in the keychain of the operating system.
+///
+/// A keychain may lose an item if the user logs out soon after it was saved. Wrap it in
+/// [`ProfileKeys`](super::ProfileKeys), which makes up for that.
 pub struct KeychainStore {
     platform: Arc<Platform>,
+    timeout: Duration,
+    on_wait: Box<dyn Fn() + Send + Sync>,
 }
 
 impl KeychainStore {
     /// Makes the store. Nothing is asked of the keychain before the first call.
     #[must_use]
     pub fn new() -> Self {
+        Self::with_timeout(Duration::MAX, || {})
+    }
+
+    /// Makes a store whose calls fail with [`KeyStoreError::Locked`] after `timeout`. `on_wait` runs
+    /// when a call has had no answer for a second.
+    #[must_use]
+    pub fn with_timeout(timeout: Duration, on_wait: impl Fn() + Send + Sync + 'static) -> Self {
         Self {
-            platform: Arc::new(Platform::new()),
+            platform: Arc::default(),
+            // The Credential Manager never prompts, and an abandoned call would block its thread.
+            timeout: if cfg!(windows) {
+                Duration::MAX
+            } else {
+                timeout
+            },
+            on_wait: Box::new(on_wait),
         }
     }
 
-    /// Asks whether the keychain can be used at all, without reading or writing an item.
+    /// Makes the keychain ready for use. It may ask the user to unlock it, or to create its first
+    /// collection.
     ///
     /// # Errors
     ///
-    /// [`KeyStoreError::Missing`], [`KeyStoreError::Locked`],
-    /// [`KeyStoreError::Dismissed`] or [`KeyStoreError::Failed`].
+    /// [`KeyStoreError::Missing`] only if there is no keychain at all. Otherwise
+    /// [`KeyStoreError::Locked`], [`KeyStoreError::Dismissed`] or [`KeyStoreError::Failed`].
     pub fn check(&self) -> Result<(), KeyStoreError> {
-        self.ask(Platform::check)
+        self.ask(self.timeout, Platform::unlock)
     }
 }
 
@@ -53,25 +80,27 @@ impl Default for KeychainStore {
 
 impl KeyStore for KeychainStore {
     fn load(&self, name: &KeyItemName) -> Result<Option<KeyItem>, KeyStoreError> {
-        self.ask_about(name, |entry| match entry.get_secret() {
-            Err(keyring_core::Error::NoEntry) => Ok(None),
-            secret => secret.map(KeyItem::from_bytes).map(Some),
-        })
+        let name = name.clone();
+        self.ask(self.timeout, move |platform| platform.load(&name))
     }
 
     fn save(&self, name: &KeyItemName, item: &KeyItem) -> Result<(), KeyStoreError> {
-        self.check()?;
-        let item = item.clone();
-        self.ask_about(name, move |entry| entry.set_secret(item.as_bytes()))
+        let (name, item) = (name.clone(), item.clone());
+        self.ask(self.timeout, move |platform| platform.save(&name, &item))
     }
 
     fn remove(&self, name: &KeyItemName) -> Result<(), KeyStoreError> {
-        self.ask_about(name, |entry| match entry.delete_credential() {
-            Err(keyring_core::Error::NoEntry) => Ok(()),
-            removed => removed,
-        })
+        let name = name.clone();
+        self.ask(self.timeout, move |platform| platform.remove(&name))
+    }
+
+    fn probe(&self) -> Result<(), KeyStoreError> {
+        self.ask(self.timeout.min(PROBE_TIMEOUT), Platform::probe)
     }
 }
+
+/// How long a call that shows no prompt may take.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(if cfg!(windows) { 600 } else { 10 });
 
 /// How often it is looked whether the keychain is still there, while its answer is awaited.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -80,34 +109,22 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const ABSENT_POLLS_MAX: u32 = 30;
 
 impl KeychainStore {
-    /// Asks the keychain about one item.
-    fn ask_about<T: Send + 'static>(
-        &self,
-        name: &KeyItemName,
-        call: impl FnOnce(&keyring_core::Entry) -> keyring_core::Result<T> + Send + 'static,
-    ) -> Result<T, KeyStoreError> {
-        let name = name.clone();
-        self.ask(move |platform| {
-            let entry = platform.entry(&name)?;
-            timed(|| call(&entry).map_err(|error| platform.sort(error)))
-        })
-    }
-
     /// Asks the keychain on another thread, as the answer to a question that nobody shows
     /// any more never comes. Such a thread is left behind.
     fn ask<T: Send + 'static>(
         &self,
-        call: impl FnOnce(&Platform) -> Result<T, KeyStoreError> + Send + 'static,
+        timeout: Duration,
+        call: impl Fn(&Platform) -> Result<T, KeyStoreError> + Send + 'static,
     ) -> Result<T, KeyStoreError> {
         let platform = Arc::clone(&self.platform);
         let (sender, answer) = channel();
-        let job = Box::new(move || drop(sender.send(call(&platform))));
+        let job = Box::new(move || drop(sender.send(platform.run(call))));
         if cfg!(windows) {
             run_on_shared_thread(job)?;
         } else {
             spawn(job)?;
         }
-        let mut watch = Watch::default();
+        let (mut watch, began, mut is_waiting) = (Watch::default(), Instant::now(), false);
         loop {
             match answer.recv_timeout(POLL_INTERVAL) {
                 Ok(result) => return result,
@@ -117,7 +134,14 @@ impl KeychainStore {
                     self.platform.forget();
                     return Err(KeyStoreError::Missing);
                 }
-                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Timeout) if began.elapsed() >= timeout => {
+                    return Err(KeyStoreError::Locked);
+                }
+                Err(RecvTimeoutError::Timeout) => {
+                    if !std::mem::replace(&mut is_waiting, true) {
+                        (self.on_wait)();
+                    }
+                }
             }
         }
     }
@@ -191,8 +215,6 @@ fn timed<T>(call: impl FnOnce() -> Result<T, KeyStoreError>) -> Result<T, KeySto
     }
 }
 
-use platform::Platform;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -213,7 +235,8 @@ mod tests {
 
     #[test]
     fn calls_of_all_stores_share_a_thread_only_on_windows() {
-        let thread = || KeychainStore::new().ask(|_| Ok(std::thread::current().id()));
+        let thread =
+            || KeychainStore::new().ask(Duration::MAX, |_| Ok(std::thread::current().id()));
         assert_eq!(thread().unwrap() == thread().unwrap(), cfg!(windows));
     }
 
@@ -223,266 +246,5 @@ mod tests {
         assert_eq!(sort_os_status(-25_293), KeyStoreError::Dismissed);
         assert_eq!(sort_os_status(-25_308), KeyStoreError::Locked);
         assert_eq!(sort_os_status(-50), KeyStoreError::Failed);
-    }
-}
-
-#[cfg(all(unix, not(target_os = "macos")))]
-mod platform {
-    //! The Secret Service.
-
-    use std::collections::HashMap;
-    use std::sync::{Arc, Mutex, PoisonError};
-
-    use keyring_core::api::CredentialStoreApi;
-    use keyring_core::{Entry, Error};
-    use secret_service::EncryptionType;
-    use secret_service::blocking::SecretService;
-    use zbus::names::BusName;
-    use zbus_secret_service_keyring_store::Store;
-
-    use super::{KeyItemName, KeyStoreError, SERVICE};
-
-    /// The label that a keychain program shows.
-    const LABEL: &str = "Sealpost keys";
-
-    /// The name of the Secret Service on the bus.
-    const SECRETS: &str = "org.freedesktop.secrets";
-
-    /// The connection to the Secret Service, once there was one.
-    pub(super) struct Platform {
-        store: Mutex<Option<Arc<Store>>>,
-    }
-
-    impl Platform {
-        pub(super) const fn new() -> Self {
-            Self {
-                store: Mutex::new(None),
-            }
-        }
-
-        pub(super) fn entry(&self, name: &KeyItemName) -> Result<Entry, KeyStoreError> {
-            let label = HashMap::from([("label", LABEL)]);
-            let built = self.store()?.build(SERVICE, name.as_str(), Some(&label));
-            built.map_err(|error| self.sort(error))
-        }
-
-        /// Makes sure that there is an unlocked default collection that lasts.
-        pub(super) fn check(&self) -> Result<(), KeyStoreError> {
-            let service = SecretService::connect(EncryptionType::Dh).map_err(|e| sort(&e))?;
-            let collection = match service.get_default_collection() {
-                Err(secret_service::Error::NoResult) => return Err(KeyStoreError::Missing),
-                found => found.map_err(|e| sort(&e))?,
-            };
-            if collection.collection_path.ends_with("/session") {
-                return Err(KeyStoreError::Missing);
-            }
-            if collection.is_locked().map_err(|e| sort(&e))? {
-                super::timed(|| collection.unlock().map_err(|e| sort(&e)))?;
-            }
-            Ok(())
-        }
-
-        /// Sorts a failure, and forgets the connection if it is of no use any more.
-        pub(super) fn sort(&self, error: Error) -> KeyStoreError {
-            let sorted = match error {
-                Error::NoStorageAccess(cause) | Error::PlatformFailure(cause) => {
-                    cause.downcast_ref().map_or(KeyStoreError::Failed, sort)
-                }
-                // Two items under one name, or one that isn't in the store's own format.
-                Error::Ambiguous(_) | Error::BadEncoding(_) | Error::BadDataFormat(..) => {
-                    KeyStoreError::Damaged
-                }
-                _ => KeyStoreError::Failed,
-            };
-            if matches!(sorted, KeyStoreError::Missing | KeyStoreError::Failed) {
-                self.forget();
-            }
-            tracing::debug!(code = sorted.code(), "the keychain refused");
-            sorted
-        }
-
-        /// Forgets the connection.
-        pub(super) fn forget(&self) {
-            *self.store.lock().unwrap_or_else(PoisonError::into_inner) = None;
-        }
-
-        /// Who holds the name of the Secret Service on the session bus.
-        pub(super) fn holder() -> Option<String> {
-            let bus = zbus::blocking::Connection::session().ok()?;
-            let bus = zbus::blocking::fdo::DBusProxy::new(&bus).ok()?;
-            let name = BusName::try_from(SECRETS).ok()?;
-            bus.get_name_owner(name).ok().map(|owner| owner.to_string())
-        }
-
-        fn store(&self) -> Result<Arc<Store>, KeyStoreError> {
-            let mut held = self.store.lock().unwrap_or_else(PoisonError::into_inner);
-            if let Some(store) = &*held {
-                return Ok(Arc::clone(store));
-            }
-            let store = Store::new().map_err(|error| match error {
-                Error::PlatformFailure(cause) => {
-                    cause.downcast_ref().map_or(KeyStoreError::Missing, sort)
-                }
-                _ => KeyStoreError::Missing,
-            })?;
-            *held = Some(Arc::clone(&store));
-            Ok(store)
-        }
-    }
-
-    /// Sorts a failure of the Secret Service.
-    fn sort(error: &secret_service::Error) -> KeyStoreError {
-        use secret_service::Error as E;
-        match error {
-            E::Unavailable | E::NoResult => KeyStoreError::Missing,
-            E::Locked | E::PromptDisconnected => KeyStoreError::Locked,
-            E::Prompt => KeyStoreError::Dismissed,
-            E::Crypto(_) => KeyStoreError::Damaged,
-            E::Zbus(error) => sort_bus(error),
-            E::ZbusFdo(error) => sort_fdo(error),
-            _ => KeyStoreError::Failed,
-        }
-    }
-
-    fn sort_bus(error: &zbus::Error) -> KeyStoreError {
-        use zbus::Error as E;
-        match error {
-            E::MethodError(name, ..) => sort_name(name.as_str()),
-            E::FDO(error) => sort_fdo(error),
-            E::Address(_)
-            | E::Connection(..)
-            | E::Handshake(_)
-            | E::InputOutput(_)
-            | E::InterfaceNotFound => KeyStoreError::Missing,
-            _ => KeyStoreError::Failed,
-        }
-    }
-
-    fn sort_fdo(error: &zbus::fdo::Error) -> KeyStoreError {
-        use zbus::DBusError;
-        match error {
-            zbus::fdo::Error::ZBus(error) => sort_bus(error),
-            error => sort_name(error.name().as_str()),
-        }
-    }
-
-    /// Sorts an error reply by its name. A sandbox that keeps the Secret Service away answers
-    /// that access is denied: for this program there is none.
-    fn sort_name(name: &str) -> KeyStoreError {
-        match name {
-            "org.freedesktop.Secret.Error.IsLocked" => KeyStoreError::Locked,
-            "org.freedesktop.DBus.Error.AccessDenied"
-            | "org.freedesktop.DBus.Error.Disconnected"
-            | "org.freedesktop.DBus.Error.NameHasNoOwner"
-            | "org.freedesktop.DBus.Error.NoServer"
-            | "org.freedesktop.DBus.Error.ServiceUnknown"
-            | "org.freedesktop.DBus.Error.UnknownInterface"
-            | "org.freedesktop.DBus.Error.UnknownMethod"
-            | "org.freedesktop.DBus.Error.UnknownObject" => KeyStoreError::Missing,
-            name if name.starts_with("org.freedesktop.DBus.Error.Spawn.") => KeyStoreError::Missing,
-            _ => KeyStoreError::Failed,
-        }
-    }
-
-    #[cfg(test)]
-    mod tests {
-        use super::*;
-
-        #[test]
-        fn an_absent_and_a_blocked_service_count_as_missing() {
-            for name in ["ServiceUnknown", "AccessDenied", "Spawn.ExecFailed"] {
-                let name = format!("org.freedesktop.DBus.Error.{name}");
-                assert_eq!(sort_name(&name), KeyStoreError::Missing, "{name}");
-            }
-            assert_eq!(
-                sort_name("org.freedesktop.Secret.Error.IsLocked"),
-                KeyStoreError::Locked
-            );
-            assert_eq!(sort_name("org.example.Anything"), KeyStoreError::Failed);
-        }
-
-        #[test]
-        fn a_dismissed_prompt_is_not_a_locked_keychain() {
-            assert_eq!(
-                sort(&secret_service::Error::Prompt),
-                KeyStoreError::Dismissed
-            );
-            assert_eq!(sort(&secret_service::Error::Locked), KeyStoreError::Locked);
-            assert_eq!(
-                sort(&secret_service::Error::Unavailable),
-                KeyStoreError::Missing
-            );
-        }
-    }
-}
-
-#[cfg(any(target_os = "macos", windows))]
-mod platform {
-    //! Keychain Services and the Credential Manager, as `keyring` chooses them.
-
-    use std::collections::HashMap;
-
-    use keyring::Entry as Chosen;
-    use keyring_core::{Entry, Error};
-
-    use super::{KeyItemName, KeyStoreError, SERVICE};
-
-    /// Nothing to hold: `keyring` keeps its store for the process.
-    pub(super) struct Platform;
-
-    impl Platform {
-        pub(super) const fn new() -> Self {
-            Self
-        }
-
-        pub(super) fn entry(&self, name: &KeyItemName) -> Result<Entry, KeyStoreError> {
-            // The first check also makes `keyring` choose the store.
-            self.check()?;
-            let mut modifiers = HashMap::new();
-            if cfg!(windows) {
-                // By default a credential roams to the user's other computers. Persistence is not
-                // part of its name: a roaming one is still found, and is local after the next write.
-                modifiers.insert("persistence", "Local");
-            }
-            Entry::new_with_modifiers(SERVICE, name.as_str(), &modifiers)
-                .map_err(|error| self.sort(error))
-        }
-
-        pub(super) fn check(&self) -> Result<(), KeyStoreError> {
-            match Chosen::store_status() {
-                Ok(()) => Ok(()),
-                Err(_) => Err(KeyStoreError::Missing),
-            }
-        }
-
-        #[expect(
-            clippy::unused_self,
-            reason = "the Secret Service has something to forget"
-        )]
-        pub(super) const fn forget(&self) {}
-
-        /// The system's own keychain is always there.
-        pub(super) fn holder() -> Option<String> {
-            Some(String::new())
-        }
-
-        #[expect(
-            clippy::unused_self,
-            reason = "the Secret Service has something to forget"
-        )]
-        pub(super) fn sort(&self, error: Error) -> KeyStoreError {
-            match error {
-                Error::NoStorageAccess(_) => KeyStoreError::Locked,
-                #[cfg(target_os = "macos")]
-                Error::PlatformFailure(cause) => cause
-                    .downcast_ref::<security_framework::base::Error>()
-                    .map_or(KeyStoreError::Failed, |e| super::sort_os_status(e.code())),
-                Error::NoDefaultStore => KeyStoreError::Missing,
-                Error::Ambiguous(_) | Error::BadEncoding(_) | Error::BadDataFormat(..) => {
-                    KeyStoreError::Damaged
-                }
-                _ => KeyStoreError::Failed,
-            }
-        }
     }
 }

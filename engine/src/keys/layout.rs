@@ -23,7 +23,7 @@ pub(crate) fn check(label: &[u8], bytes: &[u8]) -> [u8; CHECK_BYTES] {
 }
 
 /// Splits off the check at the end of `bytes` and compares it.
-pub(super) fn checked<'a>(label: &[u8], bytes: &'a [u8]) -> Result<&'a [u8], KeyStoreError> {
+pub(crate) fn checked<'a>(label: &[u8], bytes: &'a [u8]) -> Result<&'a [u8], KeyStoreError> {
     let (covered, found) = bytes
         .split_last_chunk::<CHECK_BYTES>()
         .ok_or(KeyStoreError::Damaged)?;
@@ -35,7 +35,7 @@ pub(super) fn checked<'a>(label: &[u8], bytes: &'a [u8]) -> Result<&'a [u8], Key
 }
 
 /// Takes `N` bytes off the front.
-pub(super) fn take<'a, const N: usize>(bytes: &mut &'a [u8]) -> Result<&'a [u8; N], KeyStoreError> {
+pub(crate) fn take<'a, const N: usize>(bytes: &mut &'a [u8]) -> Result<&'a [u8; N], KeyStoreError> {
     let (head, tail) = bytes
         .split_first_chunk::<N>()
         .ok_or(KeyStoreError::Damaged)?;
@@ -49,7 +49,7 @@ pub(crate) fn take_u32(bytes: &mut &[u8]) -> Result<u32, KeyStoreError> {
 }
 
 /// Takes `length` bytes off the front.
-pub(super) fn take_slice<'a>(
+pub(crate) fn take_slice<'a>(
     bytes: &mut &'a [u8],
     length: usize,
 ) -> Result<&'a [u8], KeyStoreError> {

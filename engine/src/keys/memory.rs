@@ -14,7 +14,7 @@ pub struct MemoryStore {
 
 #[derive(Default)]
 struct State {
-    items: BTreeMap<String, KeyItem>,
+    items: BTreeMap<KeyItemName, KeyItem>,
     failure: Option<KeyStoreError>,
 }
 
@@ -36,6 +36,12 @@ impl MemoryStore {
         self.state().items.len()
     }
 
+    /// The names of the items that are held.
+    #[must_use]
+    pub fn names(&self) -> Vec<KeyItemName> {
+        self.state().items.keys().cloned().collect()
+    }
+
     /// Whether nothing is held.
     #[must_use]
     pub fn is_empty(&self) -> bool {
@@ -54,19 +60,23 @@ impl MemoryStore {
 }
 
 impl KeyStore for MemoryStore {
+    fn probe(&self) -> Result<(), KeyStoreError> {
+        self.working().map(drop)
+    }
+
     fn load(&self, name: &KeyItemName) -> Result<Option<KeyItem>, KeyStoreError> {
-        Ok(self.working()?.items.get(name.as_str()).cloned())
+        Ok(self.working()?.items.get(name).cloned())
     }
 
     fn save(&self, name: &KeyItemName, item: &KeyItem) -> Result<(), KeyStoreError> {
         let mut state = self.working()?;
-        state.items.insert(name.as_str().to_owned(), item.clone());
+        state.items.insert(name.clone(), item.clone());
         Ok(())
     }
 
     fn remove(&self, name: &KeyItemName) -> Result<(), KeyStoreError> {
         let mut state = self.working()?;
-        state.items.remove(name.as_str());
+        state.items.remove(name);
         Ok(())
     }
 }

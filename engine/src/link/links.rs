@@ -70,17 +70,6 @@ impl Links {
         db::file::exists(&store::path(directory)).unwrap_or(true)
     }
 
-    /// Gives up the links of the profile in `directory`, whose store can't be opened for good:
-    /// the next [`Self::open`] begins with an empty one. The file is kept under its name with
-    /// `.damaged-` and a number. The links must not be open.
-    ///
-    /// # Errors
-    ///
-    /// [`OpenError::Storage`] when the file can't be kept; it stays where it was then.
-    pub fn retire(directory: &Path) -> Result<(), OpenError> {
-        Ok(db::file::retire(&store::path(directory))?)
-    }
-
     /// Opens the links of a profile, with an empty store where there is none, and goes on with
     /// what was going on.
     ///
@@ -257,6 +246,18 @@ impl Links {
         let (name, peer_name) = (name.clone(), peer_name.to_owned());
         self.actor
             .call(move |actor| actor.rename(&name, &peer_name))
+            .await
+    }
+
+    /// Lists a device as if it had ended its link, so that a restored backup can name it.
+    ///
+    /// # Errors
+    ///
+    /// [`LinksError::TooMany`], [`LinksError::NameEmpty`] or [`LinksError::Closed`].
+    /// [`LinksError::Storage`], also if `name` is in use.
+    pub async fn add_ended(&self, name: LinkName, peer_name: String) -> Result<(), LinksError> {
+        self.actor
+            .call(move |actor| actor.add_ended(&name, &peer_name))
             .await
     }
 

@@ -21,7 +21,8 @@ use std::path::{Path, PathBuf};
 use rusqlite::Connection;
 
 use crate::core::error::StorageFault;
-use crate::db::{OpenFault, Queries as _, encrypted};
+use crate::core::link::LinkName;
+use crate::db::{OpenFault, Queries as _, encrypted, integer};
 use crate::profile::LINKS_DATABASE;
 
 pub(super) use self::apply::{EndRecord, Of};
@@ -56,6 +57,19 @@ impl LinkStore {
             store.connection.erase_traces();
         }
         Ok(store)
+    }
+
+    /// Adds a link that has ended, and so has no keys.
+    pub(super) fn add_ended(
+        &self,
+        name: &LinkName,
+        peer_name: &str,
+        now_ms: u64,
+    ) -> Result<(), StorageFault> {
+        let sql = "INSERT INTO link (name, role, peer_name, platform, made_at_ms)
+                   VALUES (?1, ?2, ?3, '', ?4)";
+        let values = (name.as_str(), read::ROLE_A, peer_name, integer(now_ms));
+        self.connection.write(sql, values)
     }
 
     /// Erases the traces of deleted rows from the file and its WAL.

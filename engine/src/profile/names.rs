@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
@@ -25,7 +25,7 @@ use super::{Profile, database_path};
 use crate::core::namespace::Namespace;
 use crate::db::file::beside;
 use crate::keys::{GroupKeys, KeyItemName, KeyStore};
-use crate::os::{durable_file, system_rng};
+use crate::os::{durable_file, system_rng, twin_file};
 
 const FILE_NAME: &str = "names";
 const KEY_LABEL: &[u8] = b"sealpost name index key v1\0";
@@ -128,12 +128,7 @@ impl NameIndex {
             &sealed.map_err(|_| io::ErrorKind::FileTooLarge)?,
         ]
         .concat();
-        // Overwrite in place, because ext4 flushes a file that was truncated or renamed over another.
-        let mut options = durable_file::private();
-        options.write(true).create(true).truncate(false);
-        let mut file = options.open(self.directory.join(FILE_NAME))?;
-        file.write_all(&bytes)?;
-        file.set_len(bytes.len() as u64)
+        twin_file::overwrite(&self.directory.join(FILE_NAME), &bytes)
     }
 }
 

@@ -57,7 +57,7 @@ pub(crate) fn finish(
     let path = ready.join(PLAN);
     if path.exists() {
         let plan = read_plan(&path)?;
-        for namespace in list_namespaces(&ready)? {
+        for namespace in list_namespaces(&ready, false)? {
             let (from, to) = (
                 database_path(&ready, &namespace),
                 database_path(directory, &namespace),

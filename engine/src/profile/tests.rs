@@ -69,6 +69,7 @@ fn a_newer_or_damaged_record_is_refused_and_stays_as_it_is() {
     ];
     for (text, expected) in cases {
         fs::write(&path, text).unwrap();
+        fs::write(path.with_added_extension("copy"), text).unwrap();
         assert_eq!(Profile::open(data.path(), "default").unwrap_err(), expected);
         assert_eq!(fs::read_to_string(&path).unwrap(), text);
     }
@@ -140,7 +141,7 @@ fn groups_are_listed_in_the_order_they_were_made() {
         fs::write(database_path(profile.directory(), namespace), "x").unwrap();
     }
     fs::write(profile.directory().join("trueseal_a b.db"), "x").unwrap();
-    fs::write(profile.directory().join("trueseal_unfinished.db"), "").unwrap();
+    fs::write(database_path(profile.directory(), &made[0]), "").unwrap();
     fs::write(profile.directory().join("trueseal_x.db-wal"), "x").unwrap();
     assert_eq!(profile.namespaces().unwrap(), made);
     drop(profile);

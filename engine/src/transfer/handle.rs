@@ -179,6 +179,12 @@ impl Transfer {
         let (offer, row) = (stored.capped_offer(now_ms), stored.row.clone());
         let storage = Storage::new(&group.folder, label_of(&row), &offer.access);
         let mut record = Record::read(&storage, stored.sealed_record.as_deref())?;
+        record
+            .iter_mut()
+            .for_each(|record| record.follow(group.home()));
+        if stored.is_finished {
+            storage.restore_mark(&offer.access);
+        }
         let chunks = offer.access.layout().chunks();
         let held = Holdings {
             is_own: row.is_own,

@@ -213,7 +213,7 @@ impl Transfer {
             return Ok(sealing);
         }
         let stored = self.storage.source()?;
-        let source = stored.and_then(|bytes| Source::decode(&bytes));
+        let source = stored.and_then(|bytes| Source::decode(&bytes, self.group.home()));
         let sealing = Arc::new(Sealing::new(
             &self.seed()?,
             source.ok_or(Failure::SourceMissing)?,

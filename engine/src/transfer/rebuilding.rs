@@ -111,7 +111,7 @@ impl Transfer {
     fn saved_copy(&self) -> Option<Arc<SavedCopy>> {
         let mut cached = lock(&self.saved_copy);
         if cached.is_none() {
-            let last_save = SavedFiles::decode(&self.saved_files().ok()??)?;
+            let last_save = SavedFiles::decode(&self.saved_files().ok()??, self.group.home())?;
             let (listing, place) = (last_save.listing(), self.record().only_copy);
             *cached = Some(Arc::new(SavedCopy {
                 only_copy: place.map(|place| Arc::new(place.files(listing.clone()))),

@@ -18,6 +18,7 @@ use crate::core::transfer::{Failure, Plan};
 use crate::group::store::Store;
 use crate::group::store::transfers::{RecordKind, TransferState};
 use crate::os::drive::MountPoint;
+use crate::os::home::MovedHome;
 
 /// A transfer's persistent state, stored as sealed JSON. Missing fields take their default.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -90,6 +91,24 @@ impl Record {
             record.plan.is_declined = stored["plan"]["is_declined"].is_null();
         }
         Some(record)
+    }
+
+    /// Rewrites the paths that lie in a former home folder.
+    pub(super) fn follow(&mut self, home: &MovedHome) {
+        let finished = self
+            .finished_saves
+            .iter_mut()
+            .map(|save| &mut save.destination);
+        let folders = finished.map(|destination| &mut destination.folder);
+        let only_copy = self.only_copy.iter_mut().map(|place| &mut place.folder);
+        for path in folders.chain(only_copy).chain(&mut self.saved) {
+            home.follow(path);
+        }
+        if let Some(destination) = &mut self.destination
+            && home.follow(&mut destination.folder)
+        {
+            self.mount_point = MountPoint::default();
+        }
     }
 
     pub(super) fn seal(&self, storage: &Storage) -> Result<Vec<u8>, TransferError> {

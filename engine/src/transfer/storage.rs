@@ -280,6 +280,27 @@ impl Storage {
         self.remove_durably(count.extension())
     }
 
+    /// Marks the copy as complete if it is, but has lost its mark.
+    pub(super) fn restore_mark(&self, access: &TransferAccess) {
+        if !self.path(COMPLETE).exists() && self.is_intact(access) {
+            // If this fails, the next load tries again.
+            drop(self.keep(self.layout.chunks()));
+        }
+    }
+
+    /// Returns the chunk file if the copy is marked as complete, but isn't what its author signed.
+    pub(super) fn damaged_chunks(&self, access: &TransferAccess) -> Option<PathBuf> {
+        (self.path(COMPLETE).exists() && !self.is_intact(access)).then(|| self.path(CHUNKS))
+    }
+
+    fn is_intact(&self, access: &TransferAccess) -> bool {
+        let mut chunk = Vec::new();
+        self.chunk_bytes() >= self.layout.sealed_bytes()
+            && (0..self.layout.chunks()).all(|index| {
+                self.read_chunk(index, &mut chunk).is_ok() && access.verify(index, &chunk).is_ok()
+            })
+    }
+
     /// Removes the mark of a complete copy, which may have outlived the chunks.
     pub(super) fn mark_incomplete(&self) -> Result<(), TransferError> {
         self.remove_durably(COMPLETE)

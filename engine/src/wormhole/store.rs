@@ -29,12 +29,9 @@ use crate::core::wormhole::WormholeChange;
 /// Script *n* leads from version *n* to *n* + 1.
 const MIGRATIONS: [&str; 1] = [include_str!("store/schema_1.sql")];
 
-/// The name of the database in the directory of the profile.
-const FILE: &str = "wormholes.db";
-
 /// Where the database of the wormholes is.
 pub(super) fn path(directory: &Path) -> PathBuf {
-    directory.join(FILE)
+    directory.join(crate::profile::WORMHOLES_DATABASE)
 }
 
 /// The open store.

@@ -154,7 +154,7 @@ fn a_keychain_that_ends_behind_its_question_is_waited_for_no_longer() {
 }
 
 #[test]
-fn a_keychain_that_forgets_at_logout_counts_as_missing() {
+fn a_keychain_that_forgets_at_logout_is_refused() {
     run(&Bus::Empty, "forgetful");
 }
 
@@ -182,9 +182,7 @@ fn name(profile: &ProfileId, namespace: &str) -> KeyItemName {
 /// The keychain, once the daemon has made its first collection.
 fn ready() -> KeychainStore {
     let store = KeychainStore::new();
-    blocking_until("the keychain has a collection", || {
-        store.check() != Err(KeyStoreError::Missing)
-    });
+    blocking_until("the keychain has a collection", || store.probe().is_ok());
     assert_eq!(store.check(), Ok(()));
     store
 }
@@ -289,8 +287,8 @@ fn forgetful() {
     let store = KeychainStore::new();
     let name = name(&ProfileId::generate(&mut system_rng()), "a");
     let item = KeyItem::from_bytes(b"secret".to_vec());
-    assert_eq!(store.check(), Err(KeyStoreError::Missing));
-    assert_eq!(store.save(&name, &item), Err(KeyStoreError::Missing));
+    assert_eq!(store.check(), Err(KeyStoreError::Failed));
+    assert_eq!(store.save(&name, &item), Err(KeyStoreError::Failed));
 }
 
 /// A Secret Service with one locked collection, whose questions a person dismisses.
@@ -372,7 +370,21 @@ mod played {
             &self,
             _attributes: HashMap<String, String>,
         ) -> (Vec<OwnedObjectPath>, Vec<OwnedObjectPath>) {
-            (Vec::new(), vec![self.item.clone()])
+            let lasts = !self.collection.ends_with("/session");
+            (Vec::new(), Vec::from_iter(lasts.then(|| self.item.clone())))
+        }
+
+        #[zbus(property)]
+        fn collections(&self) -> Vec<OwnedObjectPath> {
+            vec![self.collection.clone()]
+        }
+
+        fn create_collection(
+            &self,
+            _properties: HashMap<String, OwnedValue>,
+            _alias: &str,
+        ) -> (OwnedObjectPath, OwnedObjectPath) {
+            (self.collection.clone(), path("/"))
         }
 
         fn unlock(

@@ -18,6 +18,6 @@ args: Record<string, string | number>,
  */
 reason?: string, 
 /**
- * The local file that can't be sent, for display.
+ * The local file that can't be sent, or the profile's file that is damaged, for display.
  */
 path?: string, };

@@ -15,4 +15,12 @@ groups: number,
 /**
  * How many messages.
  */
-messages: number, };
+messages: number, 
+/**
+ * The ids of the groups that go on, because they had no other computer.
+ */
+continued: Array<string>, 
+/**
+ * The names of the phones that came back, and have to be paired again.
+ */
+phones: Array<string>, };

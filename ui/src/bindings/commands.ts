@@ -11,6 +11,8 @@ import type { AttachmentIds } from "./AttachmentIds";
 import type { AttachmentPreview } from "./AttachmentPreview";
 import type { BackupSummary } from "./BackupSummary";
 import type { ChangePassphrase } from "./ChangePassphrase";
+import type { CheckProfile } from "./CheckProfile";
+import type { CheckedFile } from "./CheckedFile";
 import type { ChooseAutoSave } from "./ChooseAutoSave";
 import type { ChosenFile } from "./ChosenFile";
 import type { ClipboardSettings } from "./ClipboardSettings";
@@ -312,6 +314,10 @@ export interface Commands {
   forgetGroup: Command<InGroup, void>;
   /** Deletes this device's data of a group that has ended. */
   deleteGroupHistory: Command<InGroup, void>;
+  /** Opens or verifies every part of the profile, and lists the damaged files. With `setAside`, renames them and continues without them. */
+  checkProfile: Command<CheckProfile, Array<CheckedFile>>;
+  /** Makes this copy of a copied profile a separate device: erases the keys that both have, its phones' links and its relay's data, and sends nothing. */
+  separateDevice: () => Promise<void>;
   /** Sets the databases of damaged groups aside, and continues without them. */
   retireDamagedGroups: () => Promise<void>;
   /** Resends the message with the Message ID `id` to the recipients for whom it failed. */
@@ -591,6 +597,8 @@ export const makeCommands = (call: <Answer>(command: CommandName, args: object) 
   destroyGroup: (args) => call("destroy_group", args),
   forgetGroup: (args) => call("forget_group", args),
   deleteGroupHistory: (args) => call("delete_group_history", args),
+  checkProfile: (args) => call("check_profile", args),
+  separateDevice: () => call("separate_device", {}),
   retireDamagedGroups: () => call("retire_damaged_groups", {}),
   retryMessage: (args) => call("retry_message", args),
   retryIssue: (args) => call("retry_issue", args),

@@ -33,6 +33,9 @@
     {const fileMessages = $derived(summary === null ? outcome.fileMessages : 0)}
     <WrittenFile text={t("backup-done")} file={outcome.file} {groups} {messages} {fileMessages} {onclose} testid="backup">
       {#if summary !== null}<BackedUpFiles {summary} />{/if}
+      {#if outcome.kept}
+        <p class="notice" data-testid="backup-kept">{t("backup-kept", { reason: outcome.kept.reason })} <bdi class="mono">{outcome.kept.file}</bdi></p>
+      {/if}
       {#if leftOut > 0}
         <p class="problem" role="alert" data-testid="backup-left-out">{t("backup-left-out", { count: leftOut })}</p>
         <div><button type="button" class="button" onclick={onexport} data-testid="backup-export">{t("export")}</button></div>
@@ -51,5 +54,9 @@
   .problem {
     color: var(--bad);
     font-weight: 550;
+  }
+
+  .mono {
+    overflow-wrap: anywhere;
   }
 </style>

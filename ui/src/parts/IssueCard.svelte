@@ -12,6 +12,7 @@
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
   import RemoveMember from "./RemoveMember.svelte";
+  import SeparateCopy from "./SeparateCopy.svelte";
 
   interface Props {
     issue: IssueView;
@@ -93,6 +94,8 @@
         <button type="button" class="button small danger" onclick={() => askToRemove(member.id)} data-testid="issue-remove" aria-label="{t('member-remove')}: {cleanName(member.name)}">
           <Icon name="close" />{t("member-remove")}
         </button>
+      {:else if issue.code === "deviceCopied"}
+        <SeparateCopy />
       {:else if issue.action === "update"}
         <button type="button" class="button small" onclick={() => desk.go({ at: "about" })} data-testid="issue-version"><Icon name="info" />{t("issues-version")}</button>
       {:else if issue.action === "copyText" && issue.text !== null}

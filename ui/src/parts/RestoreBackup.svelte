@@ -3,6 +3,7 @@
 <script lang="ts">
   import type { AppError } from "../bindings/AppError";
   import { useDesk } from "../desk";
+  import { cleanName } from "../names";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import DataDialog from "./DataDialog.svelte";
@@ -36,9 +37,12 @@
     // The first screen goes with the first group, and this dialog with it.
     const told = onrestored;
     isCancelled = false;
-    const { isDone, groups, messages } = await desk.api.restoreBackup({ passphrase });
+    const { isDone, groups, messages, phones } = await desk.api.restoreBackup({ passphrase });
     isCancelled = !isDone;
-    if (isDone) told(t("restore-done", { groups: t("backup-groups", { count: groups }), messages: t("backup-messages", { count: messages }) }));
+    if (!isDone) return;
+    const done = t("restore-done", { groups: t("backup-groups", { count: groups }), messages: t("backup-messages", { count: messages }) });
+    const names = phones.map((name) => cleanName(name)).join(", ");
+    told(names === "" ? done : `${done} ${t("restore-phones", { names })}`);
   }
 </script>
 

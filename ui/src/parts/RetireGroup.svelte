@@ -9,7 +9,7 @@
   let isAsking = $state(false);
 </script>
 
-{#if failure?.code === "storage" && failure.args["kind"] === "damaged"}
+{#if failure?.args["kind"] === "damaged" || failure?.args["kind"] === "otherProfile"}
   <div><button type="button" class="button" onclick={() => (isAsking = true)} data-testid="retire-group">{t("retire-group")}</button></div>
   {#if isAsking}
     <ConfirmDialog

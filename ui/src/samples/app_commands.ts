@@ -35,6 +35,11 @@ export function appCommands(app: SampleState) {
     destination_addressee: () => null,
     arrived: () => void (app.view.destination = null),
     retire_damaged_groups: () => app.set({ failure: null, screen: app.view.groups.length === 0 ? "firstStart" : "ready" }),
+    check_profile: ({ setAside }: Args) => [
+      { path: `${app.view.settings.dataDirectory}/profile.json`, state: "repaired", error: null },
+      { path: `${app.view.settings.dataDirectory}/relay/inbox.db`, state: setAside === true ? "setAside" : "damaged", error: null },
+    ],
+    separate_device: () => app.set({ groups: app.view.groups.map((one) => ({ ...one, status: "notJoined" as const, statusReason: "separated" as const })) }),
     quit: () => undefined,
     set_relay_running: ({ on }: Args) => app.set({ relay: on === true ? { ...relayOn, waitingBlobs: 0, waitingInboxes: 0, storedBytes: 0 } : relayOff }),
     set_relay_ports: ({ receivePort, pushPort }: Args) => app.set({ relay: { ...app.view.relay, receivePort: Number(receivePort), pushPort: Number(pushPort) } }),
@@ -71,9 +76,10 @@ export function appCommands(app: SampleState) {
     },
     back_up: async ({ passphrase, withFiles }: Args) => {
       const missing = [{ group: "home", groupName: "Home", position: 7, names: ["Holiday.mp4"] }];
+      const kept = { file: "/home/anna/Documents/home.2027-01-08.sealpost-backup", reason: "groups" };
       const backup = await backUp(app, passphrase);
       if (withFiles !== true) return backup;
-      return { ...backup, fileMessages: 1, transfers: FILE_MESSAGES - 1, fileBytes: FILE_BYTES, missing };
+      return { ...backup, fileMessages: 1, transfers: FILE_MESSAGES - 1, fileBytes: FILE_BYTES, missing, ...(backup.leftOut > 0 && { kept }) };
     },
     data_progress: () => {
       const { dataWork } = app.view;
@@ -87,11 +93,11 @@ export function appCommands(app: SampleState) {
     choose_backup: () => ({ name: app.backupName }),
     restore_backup: async ({ passphrase }: Args) => {
       if (passphrase !== "correct horse") throw refusal("backup-passphrase-wrong");
-      if (!(await work(app, "restore"))) return { isDone: false, groups: 0, messages: 0 };
+      if (!(await work(app, "restore"))) return { isDone: false, groups: 0, messages: 0, continued: [], phones: [] };
       const back = { ...group("restored", "Choir", []), status: "notJoined" as const, statusReason: "restored" as const };
       app.messages.set("restored", [...(app.messages.get("left") ?? [])]);
       app.set({ groups: [...app.view.groups, back], screen: "ready", deviceName: "Laptop" });
-      return { isDone: true, groups: 1, messages: MESSAGES };
+      return { isDone: true, groups: 1, messages: MESSAGES, continued: [], phones: [] };
     },
     cancel_data_work: () => void (app.isCancelled = true),
     support_bundle: () => ({ text: supportText(app.view) }),

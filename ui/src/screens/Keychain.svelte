@@ -7,17 +7,16 @@
   import { useDesk } from "../desk";
   import { attempt } from "../state.svelte";
   import { formatTime, t } from "../text";
-  import DataDirectory from "../parts/DataDirectory.svelte";
   import ErrorText from "../parts/ErrorText.svelte";
   import PassphraseForm from "../parts/PassphraseForm.svelte";
   import Seal from "../parts/Seal.svelte";
 
   const keys: Record<KeychainTrouble, string> = {
-    damaged: "keychain-damaged",
+    damaged: "error-keychain-unusable-damaged",
     dismissed: "keychain-dismissed",
     locked: "keychain-locked",
     missing: "keychain-missing",
-    otherProfile: "keychain-other-profile",
+    otherProfile: "error-keychain-unusable-damaged",
   };
   const desk = useDesk();
   let triedMs = $state<number | null>(null);
@@ -26,8 +25,6 @@
   const mayChoose = $derived(desk.view?.keychain?.mayChoosePassphrase ?? false);
   /** Locked by the person or by itself; once that doesn't open, the keychain is what is wrong. */
   const isLocked = $derived(desk.isLocked && triedMs === null);
-  /** What is wrong is mended outside of the app, perhaps with its files. */
-  const isAboutData = $derived(kind === "damaged" || kind === "otherProfile");
   let choosing = $state(false);
   let busy = $state(false);
   let failure = $state.raw<AppError | null>(null);
@@ -69,9 +66,7 @@
       {#if mayChoose && !choosing}
         <button type="button" class="button" onclick={() => (choosing = true)} data-testid="use-passphrase">{t("keychain-use-passphrase")}</button>
       {/if}
-      {#if isAboutData}<button type="button" class="button" onclick={() => attempt(() => desk.api.quit())} data-testid="quit">{t("quit")}</button>{/if}
     </div>
-    {#if isAboutData && desk.view}<DataDirectory path={desk.view.settings.dataDirectory} />{/if}
     {#if mayChoose && choosing}
       <section class="card stack" aria-labelledby="passphrase-title">
         <h2 id="passphrase-title">{t("passphrase-choose-title")}</h2>

@@ -23,7 +23,7 @@ pub(super) async fn group_to_continue(
         return Ok(Some(cli.group(named).await?.id));
     }
     let mut has_restored = false;
-    for group in cli.groups(None).await?.into_iter().rev() {
+    for group in cli.stored_groups().await?.into_iter().rev() {
         // A damaged group must not prevent joining another.
         let Ok(view) = group.view().await else {
             continue;
@@ -32,7 +32,12 @@ pub(super) async fn group_to_continue(
             view.status,
             GroupStatus::NotJoined | GroupStatus::PendingJoin
         );
-        if is_outside && view.status_reason == Some(StatusReason::Restored) {
+        if is_outside
+            && matches!(
+                view.status_reason,
+                Some(StatusReason::Restored | StatusReason::Separated)
+            )
+        {
             if had_member(&group, inviter).await? {
                 let fields = json!({ "name": view.name });
                 cli.output.note("join-continues", &fields);

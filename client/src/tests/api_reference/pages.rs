@@ -11,7 +11,7 @@ const METHODS_INTRODUCTION: &str = "\
 # Local API: methods
 
 These are the methods of [the local API](../api.md). See also their [types](types.md), and
-[errors and events](../wire/local-api.md). The methods for relays and networks have [their own page](relay-methods.md).
+[errors and events](../wire/local-api.md). The methods for relays, networks and links have [their own page](relay-methods.md).
 
 - `?` marks a parameter that can be left out.
 - `group` is a group's id, from `list_groups` or `find_group`. `position` is a message's place in
@@ -34,7 +34,7 @@ These are the methods of [the local API](../api.md). See also their [types](type
 ";
 
 const RELAY_METHODS_INTRODUCTION: &str = "\
-# Local API: methods for relays and networks
+# Local API: methods for relays, networks and links
 
 This page continues [the methods](methods.md), in the same notation.
 ";
@@ -46,11 +46,11 @@ const TYPES_INTRODUCTION: &str = "\
 
 These are the JSON shapes that [the methods](methods.md) take and return. `?` marks a field that may
 be absent. Ignore fields and values that you don't know. Each heading links to the Rust type, whose
-comments explain the fields. The types of relays and networks have [their own page](relay-types.md).
+comments explain the fields. The types of relays, networks and links have [their own page](relay-types.md).
 ";
 
 const RELAY_TYPES_INTRODUCTION: &str = "\
-# Local API: types of relays and networks
+# Local API: types of relays, networks and links
 
 This page continues [the types](types.md) of [the methods](methods.md), in the same notation.
 ";
@@ -65,14 +65,21 @@ const RELAY_FILES: &[&str] = &[
     "view/access.rs",
     "view/device_states.rs",
     "view/diagnosis.rs",
+    "view/links.rs",
     "view/network.rs",
     "view/reach.rs",
     "view/relay_test.rs",
     "view/relays.rs",
+    "view/wormholes.rs",
 ];
 
 /// The sections that are on [`RELAY_METHODS_PAGE`].
-const RELAY_SECTIONS: &[&str] = &["A group's relays", "Relays and proxies"];
+const RELAY_SECTIONS: &[&str] = &[
+    "A group's relays",
+    "Relays and proxies",
+    "Links",
+    "Lasting wormholes",
+];
 
 /// Each section's title, and the methods in `api.rs` at which a run of its methods begins.
 const SECTIONS: &[(&str, &[&str])] = &[

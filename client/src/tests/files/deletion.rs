@@ -11,10 +11,10 @@ const MARKER: &str = "hunter2-marker";
 
 impl Device {
     fn stores_marker(&self) -> bool {
-        let (profile, _) = self.api().context.opened().unwrap();
+        let (profile, keys) = self.api().context.opened().unwrap();
         let namespace = Namespace::parse(&self.group).unwrap();
         let name = KeyItemName::group(&profile.id(), &namespace);
-        let item = self.app.keychain.load(&name).unwrap().unwrap();
+        let item = keys.load(&name).unwrap().unwrap();
         let keys = GroupKeys::decode(&item, &profile.id()).unwrap();
         let path = database_path(profile.directory(), &namespace);
         sqlcipher::contains(&path, keys.database_key(), MARKER)

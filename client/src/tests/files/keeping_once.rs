@@ -366,15 +366,17 @@ async fn drop_that_a_crash_interrupted_is_completed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn chunks_that_lost_their_count_without_a_drop_stay() {
+async fn chunks_that_lost_their_count_without_a_drop_are_counted_again() {
     let mut scene = Scene::new().await;
-    scene.share_and_save("a", 9).await;
+    let file = scene.share_and_save("a", 9).await;
     let ben = &mut scene.recipient;
     ben.quit().await;
-    fs::remove_file(ben.stored_file(".complete")).unwrap();
+    let count = ben.stored_file(".complete");
+    fs::remove_file(&count).unwrap();
     ben.restart_after_days(31).await;
-    assert_eq!(ben.keep_once(true).await, 0);
-    assert!(ben.used_bytes().await > 0);
+    ben.api().drop_due_copies().await.unwrap();
+    assert_eq!(ben.contents(file.received).await, file.bytes);
+    assert!(ben.used_bytes().await > 0 && count.exists());
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -142,8 +142,8 @@ impl App {
 
     /// Like [`Self::marker_in_links`], for any text.
     pub(super) fn text_in_links(&self, text: String) -> impl Fn() -> bool + use<> {
-        let profile = self.controller.client.context.profile().unwrap();
-        let item = self.keychain.load(&KeyItemName::links(&profile.id()));
+        let (profile, keys) = self.controller.client.context.opened().unwrap();
+        let item = keys.load(&KeyItemName::links(&profile.id()));
         let key = item.unwrap().unwrap().links_key(&profile.id()).unwrap();
         let path = profile.directory().join("links.db");
         move || sqlcipher::contains(&path, &key, &text)

@@ -15,10 +15,11 @@ fn beside(file: &Path) -> Vec<String> {
     beside
 }
 
-fn contents(left_out: usize) -> Contents {
+fn contents() -> Contents {
     Contents {
         groups: Vec::new(),
-        left_out,
+        deleted_groups: [].into(),
+        phones: Some(Vec::new()),
         device_name: None,
         settings: ShellSettings::new(),
         now_ms: 77,
@@ -31,7 +32,7 @@ async fn made(contents: Contents, to: &Path, progress: Progress) -> Result<Count
         let rng = &mut crate::os::system_rng();
         let writer = BackupWriter::new(&contents, &[], &progress, &runtime);
         writer
-            .write_file(&to, PASSPHRASE, rng)
+            .write_file(&to, PASSPHRASE, &[], rng)
             .map(|written| written.counts)
     })
     .await
@@ -62,17 +63,22 @@ async fn a_backup_replaces_an_older_one_only_when_it_is_whole() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_backup_in_which_groups_are_missing_replaces_nothing() {
+#[test]
+fn kept_backup_gets_its_date_before_its_extension_and_a_free_name() {
     let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("a.sealpost-backup");
-    made(contents(1), &file, Progress::default()).await.unwrap();
-    let first = fs::read(&file).unwrap();
-    let outcome = made(contents(1), &file, Progress::default()).await;
-    assert_eq!(outcome, Err(BackupError::WouldReplaceWhole));
-    assert_eq!(fs::read(&file).unwrap(), first);
-    made(contents(0), &file, Progress::default()).await.unwrap();
-    assert_ne!(fs::read(&file).unwrap(), first);
+    for (name, expected) in [
+        ("home.sealpost-backup", "home.2027-01-08.sealpost-backup"),
+        ("home.sealpost-backup", "home.2027-01-08-2.sealpost-backup"),
+        ("nightly", "nightly.2027-01-08"),
+    ] {
+        let file = folder.path().join(name);
+        fs::write(&file, expected).unwrap();
+        let kept = Place::of(&file)
+            .unwrap()
+            .keep_earlier(Some(1_799_400_000_000));
+        assert_eq!(kept, Ok(folder.path().join(expected)));
+        assert_eq!(fs::read_to_string(kept.unwrap()).unwrap(), expected);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -84,16 +90,16 @@ async fn what_is_no_backup_is_never_replaced() {
     fs::write(at("empty"), "").unwrap();
     fs::create_dir(at("folder")).unwrap();
     for name in ["thesis", "short", "empty", "folder"] {
-        let outcome = made(contents(0), &at(name), Progress::default()).await;
+        let outcome = made(contents(), &at(name), Progress::default()).await;
         assert_eq!(outcome, Err(BackupError::Occupied), "{name}");
         assert!(beside(&at(name)).is_empty());
     }
     assert_eq!(fs::read(at("thesis")).unwrap(), b"of many years");
     // Also one that comes while the backup is written.
     let place = Place::of(&at("late")).unwrap();
-    place.check(false).unwrap();
+    place.earlier().unwrap();
     fs::write(at("late"), "new").unwrap();
-    assert_eq!(place.check(false), Err(BackupError::Occupied));
+    assert_eq!(place.earlier(), Err(BackupError::Occupied));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -123,7 +129,7 @@ async fn what_others_put_beside_it_neither_keeps_a_backup_nor_goes() {
     }
     let place = Place::of(&file).unwrap();
     let working = Unfinished::start(&place, &mut crate::os::system_rng()).unwrap();
-    made(contents(0), &file, Progress::default()).await.unwrap();
+    made(contents(), &file, Progress::default()).await.unwrap();
     let names = beside(&file);
     assert!(!names.contains(&left.to_owned()), "it was abandoned");
     for name in others {
@@ -156,7 +162,7 @@ async fn a_link_stays_one_and_its_target_is_written() {
     let (link, target) = (folder.path().join("a"), other.path().join("b"));
     fs::write(&target, "SPBACKUP the old one").unwrap();
     std::os::unix::fs::symlink(&target, &link).unwrap();
-    made(contents(0), &link, Progress::default()).await.unwrap();
+    made(contents(), &link, Progress::default()).await.unwrap();
     assert!(fs::symlink_metadata(&link).unwrap().is_symlink());
     assert_ne!(fs::read(&target).unwrap(), b"SPBACKUP the old one");
     assert_eq!(fs::read(&link).unwrap(), fs::read(&target).unwrap());

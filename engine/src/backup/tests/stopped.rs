@@ -374,12 +374,15 @@ fn made_up() -> Vec<Kind> {
         made_at_ms: u64::MAX,
         messages: u64::MAX,
         file_bytes: u64::MAX,
+        phones: Vec::new(),
     };
     vec![
         Kind::Profile(head),
         Kind::Group(GroupPart {
             name: Some("\u{202e}ylimaF".to_owned()),
             read_position: 1,
+            server: Some("no address".to_owned()),
+            ..GroupPart::default()
         }),
         Kind::Message(message_part(1)),
         Kind::Message(last),

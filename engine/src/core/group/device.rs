@@ -196,6 +196,16 @@ impl Device {
         self.cx.phase().status()
     }
 
+    /// Returns whether the group goes on, and has no computer but this one.
+    pub(crate) fn is_only_device(&self) -> bool {
+        self.is_group_of_one() || (self.cx.is_member() && self.cx.members.other_keys().is_empty())
+    }
+
+    /// Turns a history that belongs to no group into a group of one, once the store is one.
+    pub(crate) const fn handle_made_group_of_one(&mut self) {
+        self.cx.lifecycle.forget_membership();
+    }
+
     /// Returns whether this device has never had other members and isn't joining a group. In that
     /// state, messages are only stored locally.
     #[must_use]

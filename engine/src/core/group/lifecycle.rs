@@ -69,6 +69,10 @@ impl Lifecycle {
         Ok(())
     }
 
+    pub(crate) const fn forget_membership(&mut self) {
+        self.was_member = self.phase.has_group();
+    }
+
     pub(crate) const fn phase(&self) -> Phase {
         self.phase
     }

@@ -16,6 +16,7 @@ use crate::core::group::issue::DeliveryIssue;
 use crate::core::group::sessions::run_marker::RunMarker;
 use crate::core::group::step::{Change, Step};
 use crate::core::profile_id::ProfileId;
+use crate::core::status::{Phase, Status};
 use crate::db::{self, OpenError, OpenFault};
 use crate::group::store::{Applied, FLOOR, OnUpgrade, Store, salvage};
 use crate::keys::{GroupKeys, Identity, IdentityId, KeyItemName, KeyStore, KeyStoreError};
@@ -223,6 +224,25 @@ impl Group {
         applied
     }
 
+    /// Ends the membership and replaces the identity, as a wipe does, but announces nothing.
+    /// Returns whether that has ended a group with other computers.
+    pub(super) fn separate(mut self) -> Result<bool, StorageFault> {
+        let (is_alone, lifetime_s) = (self.device.is_only_device(), self.store.lifetime_s()?);
+        let has_others = !is_alone && self.device.status() != Status::NotJoined;
+        let mut step = Step::default();
+        step.changes.extend([
+            Change::GroupWiped,
+            Change::PhaseSaved(Phase::NotJoined),
+            Change::IdentityReplaced(DeviceSecrets::generate(&mut system_rng())),
+        ]);
+        self.commit(&step)?;
+        if is_alone {
+            self.store.make_group_of_one(lifetime_s)?;
+        }
+        self.store.remove_copy_issues()?;
+        Ok(has_others)
+    }
+
     /// Rebuilds the state machine from the store, carrying over the state that is never persisted.
     pub(super) fn restore(&mut self, now_ms: u64) -> Result<(), StorageFault> {
         self.store.finish_pending_sends()?;
@@ -334,7 +354,7 @@ impl Opening {
             DeviceSecrets::generate(&mut system_rng()),
             &mut system_rng(),
         );
-        keys.forget_last_run();
+        keys.take_last_run();
         home.save(keys)?;
         Store::reset(self.floor, &self.path, keys.database_key(), &fresh, now_ms)?;
         keys.keep_only(&fresh);
@@ -355,6 +375,10 @@ fn first_of(keys: &GroupKeys) -> Result<IdentityId, OpenError> {
 fn find_keys(home: &KeyLocation, path: &Path) -> Result<GroupKeys, OpenError> {
     let exists = db::file::exists(path)?;
     match home.load()? {
+        // SQLite would take an empty file for a new database, and delete its WAL.
+        Some(keys) if !exists && path.exists() && keys.last_run().is_some() => {
+            Err(StorageFault::Damaged.into())
+        }
         // Keys without a store are reused, not replaced: their store may only be unreachable for
         // the moment, and would never open again.
         Some(keys) => Ok(keys),

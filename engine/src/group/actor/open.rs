@@ -1,12 +1,15 @@
-//! The options and errors of opening a group.
+//! The options of opening a group, and the one change that is made to a closed group.
 
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use sealpost_protocol::address::RelayAddress;
 
+use super::group::Group;
 use crate::core::namespace::Namespace;
 use crate::core::profile_id::ProfileId;
+use crate::db::OpenError;
+use crate::group::store::FLOOR;
 use crate::keys::KeyStore;
 use crate::os::clock::Clock;
 
@@ -28,4 +31,16 @@ pub struct OpenOptions {
     pub clock: Arc<dyn Clock>,
     /// An optional limit on the size of a message body. It can only lower the protocol's limit.
     pub max_payload_bytes: Option<usize>,
+}
+
+/// Makes a closed group's device a separate one, for a profile that was copied. It erases the keys
+/// that the copies share, sends nothing and keeps the history. A group without other computers goes
+/// on. Any other ends, which the result says, and can be joined again. Blocks.
+///
+/// # Errors
+///
+/// As [`Engine::open`](crate::Engine::open).
+pub fn separate(options: &OpenOptions) -> Result<bool, OpenError> {
+    let group = Group::open_above(FLOOR, options, options.clock.now_ms(), &|_| {})?;
+    Ok(group.separate()?)
 }

@@ -44,7 +44,20 @@ impl Engine {
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn report_restore(&self) -> Result<(), EngineError> {
-        let issue = DeliveryIssue::StoreRestored;
+        self.raise_once(DeliveryIssue::StoreRestored).await
+    }
+
+    /// Raises `deviceCopied` unless it is listed, because something outside the group has shown
+    /// that two copies of the profile are in use.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn report_copy(&self) -> Result<(), EngineError> {
+        self.raise_once(DeliveryIssue::DeviceCopied).await
+    }
+
+    async fn raise_once(&self, issue: DeliveryIssue) -> Result<(), EngineError> {
         let code = issue.code();
         if !self
             .actor

@@ -48,6 +48,7 @@ pub(crate) struct BackupHead {
     /// The position of the newest message, 0 if there is none.
     pub(crate) last_position: u64,
     pub(crate) messages: u64,
+    pub(crate) lifetime_s: Option<u32>,
 }
 
 impl Store {
@@ -68,6 +69,7 @@ impl Store {
             read_position,
             last_position,
             messages,
+            lifetime_s: self.lifetime_s()?,
         })
     }
 

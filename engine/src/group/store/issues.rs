@@ -62,7 +62,7 @@ pub(super) fn add(
 ) -> Result<(), StorageFault> {
     transaction.run(
         "INSERT INTO delivery_issue (at_ms, code, message, version, detail)
-         SELECT ?1, ?2, ?3, ?4, ?5 WHERE ?2 <> 'storeRestored'
+         SELECT ?1, ?2, ?3, ?4, ?5 WHERE ?2 NOT IN ('storeRestored', 'deviceCopied')
              OR NOT EXISTS (SELECT 1 FROM delivery_issue WHERE code = ?2)",
         params![
             integer(at_ms),

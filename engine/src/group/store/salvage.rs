@@ -17,6 +17,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
+use rusqlite::config::DbConfig;
 use rusqlite::types::Value;
 use rusqlite::{Connection, params_from_iter};
 
@@ -284,9 +285,18 @@ impl<'a> Source<'a> {
         Ok(Self {
             path,
             key,
-            connection: connect(path, key)?,
+            connection: Self::connect(path, key)?,
             failures: 0,
         })
+    }
+
+    /// Without this setting, SQLite reads nothing of a file that is shorter than its header says.
+    fn connect(path: &Path, key: &[u8; 32]) -> Result<Connection, OpenFault> {
+        let connection = connect(path, key)?;
+        connection
+            .set_db_config(DbConfig::SQLITE_DBCONFIG_WRITABLE_SCHEMA, true)
+            .map_err(fault)?;
+        Ok(connection)
     }
 
     /// Fails if the store is too new or too old. An unreadable version is accepted, because the
@@ -302,7 +312,7 @@ impl<'a> Source<'a> {
 
     fn reopen(&mut self) -> Result<(), OpenFault> {
         self.failures = self.failures.saturating_add(1);
-        self.connection = connect(self.path, self.key)?;
+        self.connection = Self::connect(self.path, self.key)?;
         Ok(())
     }
 

@@ -149,6 +149,16 @@ impl Actor {
         Ok(())
     }
 
+    pub(in crate::link) fn add_ended(&mut self, name: &LinkName, peer_name: &str) -> Result<()> {
+        self.check_room()?;
+        self.store
+            .add_ended(name, &cleaned(peer_name)?, self.now_ms)?;
+        let added = self.store.links()?.pop();
+        self.enter(added.ok_or(LinksError::UnknownLink)?)?;
+        self.changed(name);
+        Ok(())
+    }
+
     pub(in crate::link) fn app_data(&mut self, name: &LinkName) -> Result<Option<Vec<u8>>> {
         let position = self.position(name)?;
         Ok(self.store.app_data(position)?)

@@ -23,7 +23,7 @@ use crate::transfer::records::Record;
 /// Where one save has put a transfer's top-level items.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(in crate::transfer) struct SavePlace {
-    folder: PathBuf,
+    pub(in crate::transfer) folder: PathBuf,
     items: Vec<String>,
     naming: Naming,
 }
@@ -159,7 +159,7 @@ impl OrdinaryFiles {
 /// Prefers the listing that was stored with the last save, because the copy's costs a whole chunk.
 fn listing_of(transfer: &Transfer) -> Option<Listing> {
     let stored = transfer.saved_files().ok()?;
-    match stored.and_then(|bytes| SavedFiles::decode(&bytes)) {
+    match stored.and_then(|bytes| SavedFiles::decode(&bytes, transfer.group.home())) {
         Some(files) => Some(files.listing().clone()),
         None => transfer.listing().ok(),
     }

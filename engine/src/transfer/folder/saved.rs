@@ -11,6 +11,7 @@ use cap_std::fs::{Dir, Metadata};
 use sealpost_protocol::transfer::Listing;
 use serde::{Deserialize, Serialize};
 
+use crate::os::home::MovedHome;
 use crate::transfer::file_name::{Naming, UniqueNames};
 use crate::transfer::source::{content_ends, read_options};
 
@@ -61,9 +62,10 @@ impl SavedFiles {
     }
 
     /// The inverse of [`Self::encode`]. It touches no file.
-    pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
+    pub(crate) fn decode(bytes: &[u8], home: &MovedHome) -> Option<Self> {
         let mut parts = bytes.splitn(2, |byte| *byte == b'\n');
-        let place: Place = serde_json::from_slice(parts.next()?).ok()?;
+        let mut place: Place = serde_json::from_slice(parts.next()?).ok()?;
+        home.follow(&mut place.folder);
         let names = UniqueNames::new(Listing::decode(parts.next()?).ok()?, place.naming);
         Some(Self::new(place.folder, place.items, Arc::new(names)))
     }

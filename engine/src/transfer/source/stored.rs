@@ -7,6 +7,7 @@ use prost::Message;
 use sealpost_protocol::transfer::Listing;
 
 use super::{Item, Patch, Source};
+use crate::os::home::MovedHome;
 
 #[derive(Message)]
 #[prost(skip_debug)]
@@ -76,7 +77,7 @@ impl Source {
     }
 
     /// The inverse of [`Self::encode`]. It touches no file.
-    pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
+    pub(crate) fn decode(bytes: &[u8], home: &MovedHome) -> Option<Self> {
         let stored = StoredSource::decode(bytes).ok()?;
         let mut by_root = vec![BTreeMap::<_, Vec<_>>::new(); stored.roots.len()];
         for patch in stored.patches {
@@ -88,8 +89,11 @@ impl Source {
                 .push(Patch { offset, bytes });
         }
         let roots = stored.roots.into_iter().zip(by_root);
-        let roots = roots
-            .map(|(path, patches)| path_from_bytes(path).map(|path| Item::Path { path, patches }));
+        let roots = roots.map(|(path, patches)| {
+            let mut path = path_from_bytes(path)?;
+            home.follow(&mut path);
+            Some(Item::Path { path, patches })
+        });
         let roots = roots.collect::<Option<_>>()?;
         let listing = Listing::decode(&stored.listing).ok()?;
         Self::new(listing, roots, stored.modified_ns, stored.hashes)

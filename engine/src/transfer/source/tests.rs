@@ -8,6 +8,7 @@ use tempfile::{TempDir, tempdir};
 
 use super::spool::BLOCK_BYTES;
 use super::*;
+use crate::os::home::MovedHome;
 
 impl Source {
     /// Scans without hashing, so that no file counts as a log.
@@ -63,7 +64,10 @@ fn every_range_is_read_across_files_also_after_a_restart() {
         ["top", "a", "b", "empty", "nothing", "x", "c", "single"]
     );
     let encoded = source.encode().unwrap();
-    for source in [source, Source::decode(&encoded).unwrap()] {
+    for source in [
+        source,
+        Source::decode(&encoded, &MovedHome::default()).unwrap(),
+    ] {
         for start in 0..=10 {
             for end in start..=10 {
                 let bytes = read(&source, start as u64, end - start).unwrap();
@@ -72,7 +76,10 @@ fn every_range_is_read_across_files_also_after_a_restart() {
         }
         assert_eq!(read(&source, 9, 2), Err(SourceError::TooLarge));
     }
-    assert!((0..encoded.len()).all(|length| Source::decode(&encoded[..length]).is_none()));
+    assert!(
+        (0..encoded.len())
+            .all(|length| Source::decode(&encoded[..length], &MovedHome::default()).is_none())
+    );
 }
 
 #[test]
@@ -105,7 +112,7 @@ fn patches_overwrite_any_range_without_changing_the_size() {
     });
     let patches = [(PathBuf::new(), patches.to_vec())].into();
     let source = Source::scan(vec![Item::Path { path, patches }]).unwrap();
-    let restarted = Source::decode(&source.encode().unwrap()).unwrap();
+    let restarted = Source::decode(&source.encode().unwrap(), &MovedHome::default()).unwrap();
     for source in [source, restarted] {
         for start in 0..10 {
             for end in start..=10 {
@@ -129,7 +136,7 @@ fn a_patch_in_a_folder_applies_to_its_file_alone_also_after_a_restart() {
     let path = album;
     let items = vec![item(folder.path().join("a")), Item::Path { path, patches }];
     let source = Source::scan(items).unwrap();
-    let restarted = Source::decode(&source.encode().unwrap()).unwrap();
+    let restarted = Source::decode(&source.encode().unwrap(), &MovedHome::default()).unwrap();
     for source in [source, restarted] {
         assert_eq!(read(&source, 0, 6).unwrap(), b"00000x");
     }
@@ -274,7 +281,7 @@ mod special_files {
         fs::create_dir(&odd).unwrap();
         fs::write(odd.join("menu"), "tea").unwrap();
         let source = Source::scan(vec![item(odd.join("menu"))]).unwrap();
-        let source = Source::decode(&source.encode().unwrap()).unwrap();
+        let source = Source::decode(&source.encode().unwrap(), &MovedHome::default()).unwrap();
         assert_eq!(read(&source, 0, 3).unwrap(), b"tea");
         let refused = Err(SourceError::NameNotUnicode(odd));
         assert_eq!(measure(folder.path()), refused);

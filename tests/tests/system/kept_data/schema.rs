@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use rusqlite::Connection;
-use sealpost_engine::keys::{GroupKeys, KeyFileStore, KeyItemName, KeyStore as _};
+use sealpost_engine::keys::{GroupKeys, KeyItemName, KeyStore as _};
 use sealpost_engine::profile::{Profile, database_path};
 use sealpost_tests::fixtures::cluster::wait_for_readiness;
 use sealpost_tests::fixtures::device_process::Device;
@@ -70,7 +70,7 @@ fn schemas(device: &Device, mut relay: RelayProcess) -> Result<BTreeSet<String>>
     let profile = Profile::open(&device.data(), device.profile())?;
     let (id, folder) = (profile.id(), profile.directory());
     let namespace = profile.namespaces()?.remove(0);
-    let keys = KeyFileStore::open(&profile.key_file_path())?;
+    let keys = sealpost_testkit::keys::of(&profile)?;
     let item = |name| keys.load(&name)?.context("a key is missing");
     let group = GroupKeys::decode(&item(KeyItemName::group(&id, &namespace))?, &id)?;
     let links = item(KeyItemName::links(&id))?.links_key(&id)?;

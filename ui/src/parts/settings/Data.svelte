@@ -4,6 +4,7 @@
   import { useDesk } from "../../desk";
   import { t } from "../../text";
   import BackUp from "../BackUp.svelte";
+  import CheckProfile from "../CheckProfile.svelte";
   import DataDirectory from "../DataDirectory.svelte";
   import Export from "../Export.svelte";
   import Notice from "../Notice.svelte";
@@ -18,7 +19,7 @@
   const { settings }: Props = $props();
 
   const desk = useDesk();
-  let asking = $state<"backup" | "restore" | "export" | "bundle" | null>(null);
+  let asking = $state<"backup" | "restore" | "export" | "check" | "bundle" | null>(null);
   let done = $state<string | null>(null);
 
   function handleRestored(what: string): void {
@@ -35,6 +36,7 @@
     <button type="button" class="button" onclick={() => (asking = "backup")} data-testid="backup">{t("backup-make")}</button>
     <button type="button" class="button" onclick={() => (asking = "restore")} data-testid="restore">{t("restore")}</button>
     <button type="button" class="button" onclick={() => (asking = "export")} data-testid="export">{t("export")}</button>
+    <button type="button" class="button" onclick={() => (asking = "check")} data-testid="check">{t("check")}</button>
   </div>
   {#if done}<Notice text={done} onclose={() => (done = null)} testid="data-done" />{/if}
 </Section>
@@ -52,6 +54,8 @@
   <RestoreBackup onclose={() => (asking = null)} onrestored={handleRestored} />
 {:else if asking === "export"}
   <Export onclose={() => (asking = null)} />
+{:else if asking === "check"}
+  <CheckProfile onclose={() => (asking = null)} />
 {:else if asking === "bundle"}
   <SupportBundle onclose={() => (asking = null)} />
 {/if}

@@ -32,6 +32,13 @@ impl Sharing {
         }
     }
 
+    /// Shows the group `new` exactly if `old` is shown. Use it before `new` has been decided on.
+    pub fn inherit(&mut self, old: &str, new: &str) {
+        if self.groups.contains(old) {
+            self.groups.insert(new.to_owned());
+        }
+    }
+
     /// Whether the phone sees a group.
     #[must_use]
     pub fn shows(&self, group: &str) -> bool {

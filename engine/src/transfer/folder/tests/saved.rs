@@ -1,11 +1,12 @@
 //! Reading saved files back.
 
 use super::*;
+use crate::os::home::MovedHome;
 
 fn saved_sample(destination: &Destination) -> SavedFiles {
     let items = save_from(destination, &sample(), 0);
     let saved = SavedFiles::new(destination.folder.clone(), items, portable(sample()));
-    SavedFiles::decode(&saved.encode()).unwrap()
+    SavedFiles::decode(&saved.encode(), &MovedHome::default()).unwrap()
 }
 
 #[test]

@@ -9,7 +9,10 @@ fn scanned_log(path: &Path) -> (Vec<u8>, Source) {
     let content = LINE.repeat(growth::BLOCK_BYTES as usize * 5 / 2 / LINE.len());
     fs::write(path, &content).unwrap();
     let (source, _) = Source::scan_for_sending(vec![item(path)], false).unwrap();
-    (content, Source::decode(&source.encode().unwrap()).unwrap())
+    (
+        content,
+        Source::decode(&source.encode().unwrap(), &MovedHome::default()).unwrap(),
+    )
 }
 
 #[test]
