@@ -4,14 +4,16 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use sealpost_tests::fixtures::local_network::LocalNetwork;
-use sealpost_tests::fixtures::phone::Browser;
+use sealpost_tests::fixtures::phone::{Browser, Phone};
 use serde_json::json;
 
 use super::computer::Computer;
 use super::files::{in_conversation, until_saved};
 use super::input::WHEEL_DOWN;
 use super::joining::join_again;
-use super::phone_files::{open_phone, pair_phone, pick};
+use super::phone_files::{open_phone, pair_phone, pick, screenshot};
+use super::phone_returning::{own_texts, write};
+use super::phone_routes::until_text;
 
 const PHOTO: &[u8] = include_bytes!("../../../../client/src/media/photo/samples/located.jpg");
 
@@ -165,4 +167,62 @@ async fn photo_from_a_phone_survives_its_computer(
     assert_eq!(take_photo(&new).await?, PHOTO);
     new.finish().await?;
     host.finish().await
+}
+
+in_each_browser!(
+    #[ignore = "slow"]
+    phone_writes_to_the_same_conversation_on_a_new_computer
+);
+async fn phone_writes_to_the_same_conversation_on_a_new_computer(
+    browser: Browser,
+    network: LocalNetwork,
+) -> anyhow::Result<()> {
+    let mut old = Computer::start_in_network().await?;
+    let start = json!({ "deviceName": "Laptop", "relay": { "kind": "thisComputer" } });
+    old.window.invoke("start_group", start).await?;
+    let pocket = tempfile::tempdir()?;
+    let phone = Phone::open_in(browser, &network, pocket.path()).await?;
+    pair_phone(&old, &phone).await?;
+    let id = old.window.view().await?["phones"]["phones"][0]["id"].take();
+    old.window
+        .invoke("rename_phone", json!({ "phone": id, "name": "Anna" }))
+        .await?;
+    write(&phone, "Before").await?;
+    old.click("group").await?;
+    old.see_text("message-text", "Before").await?;
+    let backup = tempfile::NamedTempFile::new()?;
+    fs::copy(back_up(&mut old).await?, &backup)?;
+    old.finish().await?;
+
+    let mut new = Computer::start_in_network().await?;
+    new.click("restore").await?;
+    restore(&mut new, backup.path()).await?;
+    new.see_text("notice", "Pair these phones again, in Phones: Anna.")
+        .await?;
+    new.see_text("message-text", "Before").await?;
+    new.check_fit("continued").await?;
+    new.click("phones-open").await?;
+    new.see_text("phone", "comes from a backup").await?;
+    new.check_fit("phone-to-pair").await?;
+    new.click("pair-phone-again").await?;
+    let code = new.desktop.folder().join("code.png");
+    phone.scan(&new.window.scan_code(&code).await?).await?;
+    phone.tap("same").await?;
+    new.see_text("phone-which", "Anna").await?;
+    new.click("phone-same").await?;
+    until_text(&phone, "Before").await?;
+    write(&phone, "After").await?;
+    new.click("group").await?;
+    new.see_text("message-text", "After").await?;
+    assert_eq!(own_texts(&phone).await?, json!(["Before", "After"]));
+    let view = new.window.view().await?;
+    assert_eq!(
+        (
+            view["groups"][1].is_null(),
+            &view["phones"]["phones"][0]["id"]
+        ),
+        (true, &id)
+    );
+    screenshot(&new, &phone, "again").await?;
+    new.finish().await
 }

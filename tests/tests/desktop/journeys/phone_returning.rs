@@ -32,13 +32,13 @@ fn change_address() -> Result<String> {
     ))
 }
 
-async fn write(phone: &Phone, text: &str) -> Result<()> {
+pub(super) async fn write(phone: &Phone, text: &str) -> Result<()> {
     phone.type_into("composer", text).await?;
     phone.tap("send").await
 }
 
 /// The texts that a phone shows as its own.
-async fn own_texts(phone: &Phone) -> Result<Value> {
+pub(super) async fn own_texts(phone: &Phone) -> Result<Value> {
     let read = "return [...document.querySelectorAll('li.own [data-testid=message-text]')]\
         .map((text) => text.innerText.trim())";
     phone.run(read, vec![]).await

@@ -1,6 +1,8 @@
 //! Each trouble with the keychain has its screen and a way on, and none ends in a fresh start
 //! over a profile that exists. A computer without a keychain is in `tests/tests/desktop/window.rs`.
 
+use std::fs;
+use std::path::Path;
 use std::time::Duration;
 
 use sealpost_tests::fixtures::desktop::Keychain;
@@ -17,7 +19,7 @@ const KIND: &str = "return document.querySelector('[data-testid=\"keychain-troub
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "slow"]
-async fn a_locked_keychain_is_named_and_tried_again() {
+async fn a_locked_keychain_is_named_and_awaited() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut stage = Stage::set(Keychain::Locked).unwrap();
     let window = stage.open(&[]).await.unwrap();
@@ -29,7 +31,6 @@ async fn a_locked_keychain_is_named_and_tried_again() {
         .unwrap();
     assert!(kind == "locked" || kind == "dismissed", "{kind}");
     stage.desktop.unlock_keychain().unwrap();
-    window.click("try-keychain-again").await.unwrap();
     window.element("device-name").await.unwrap();
     window.close().unwrap();
 }
@@ -43,11 +44,11 @@ async fn a_question_for_the_keychain_that_was_closed_is_named_and_asked_again() 
     let mut stage = Stage::set(Keychain::Locked).unwrap();
     let prompter = Prompter::start(&stage.desktop, A_LOOK).unwrap();
     let window = stage.open(&[]).await.unwrap();
-    let kind = window
-        .run_until("the trouble", ANY_KIND, vec![])
+    window
+        .run_until("the closed question", KIND, vec![json!("dismissed")])
         .await
         .unwrap();
-    assert_eq!((kind, prompter.times_asked()), (json!("dismissed"), 1));
+    assert_eq!(prompter.times_asked(), 1);
     let asked = prompter.times_asked();
     assert!(asked > 0, "nobody was asked");
     window.click("try-keychain-again").await.unwrap();
@@ -65,7 +66,6 @@ async fn a_question_for_the_keychain_that_was_closed_is_named_and_asked_again() 
         .await
         .unwrap();
     stage.desktop.unlock_keychain().unwrap();
-    window.click("try-keychain-again").await.unwrap();
     window.element("device-name").await.unwrap();
     window.close().unwrap();
 }
@@ -81,31 +81,31 @@ async fn keys_that_are_damaged_or_gone_start_nothing_anew_and_open_once_they_are
     window.element("qr-code").await.unwrap();
     window.close().unwrap();
 
+    // The minute after which only the keychain has the secret is over.
+    let data = stage
+        .desktop
+        .environment()
+        .find(|(name, _)| *name == "XDG_DATA_HOME");
+    let profile = Path::new(data.unwrap().1).join("app.sealpost.desktop/default");
+    fs::remove_file(profile.join("secret.pending")).unwrap();
     let secrets = Secrets::of(&stage.desktop).unwrap();
     let kept = secrets.read_all().unwrap();
-    assert_eq!(kept.len(), 3, "one each for group, relay and phones");
+    assert_eq!(kept.len(), 1, "one secret");
     secrets.write_all(&kept, |_| b"damaged".to_vec()).unwrap();
     let window = stage.open(&[]).await.unwrap();
-    window
-        .run_until("the damaged keys", KIND, vec![json!("damaged")])
-        .await
-        .unwrap();
+    window.element("retire-group").await.unwrap();
     assert!(!window.is_shown("start-group").await, "a fresh start");
     // Nothing was written over them, so they open once a copy of the keychain is put back.
     for item in secrets.read_all().unwrap() {
         assert_eq!(item.secret, b"damaged");
     }
     secrets.write_all(&kept, <[u8]>::to_vec).unwrap();
-    window.click("try-keychain-again").await.unwrap();
     window.element("group").await.unwrap();
     window.close().unwrap();
 
     secrets.remove_all().unwrap();
     let window = stage.open(&[]).await.unwrap();
-    window
-        .run_until("the missing keys", KIND, vec![json!("damaged")])
-        .await
-        .unwrap();
+    window.element("retire-group").await.unwrap();
     assert!(!window.is_shown("start-group").await, "a fresh start");
     assert!(
         secrets.read_all().unwrap().is_empty(),
