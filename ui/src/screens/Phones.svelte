@@ -19,6 +19,8 @@
   const settings = $derived(phoneSettings(desk.view));
   /** A server pairs phones while the relay on this computer is off. */
   const mayHaveServer = $derived(desk.view?.groups.some((group) => !group.relayIsHere && group.relayOwner === null));
+  /** After a restore the port has never been open, and pairing opens it. */
+  const isDoorOpen = $derived(phones?.door === "open" || (phones?.door === "off" && phones.port === 0));
   let list: HTMLElement | undefined = $state();
 
   function pair(insteadOf?: string): void {
@@ -59,7 +61,7 @@
         <h2 id="phones-list-title" class="visually-hidden">{t("phones-list")}</h2>
         <ul class="stack" bind:this={list} data-testid="phones">
           {#each phones.phones as phone, index (phone.id)}
-            <PhoneCard {phone} isDoorOpen={phones.door === "open"} onpair={() => pair(phone.id)} ongone={() => focusAt(index)} />
+            <PhoneCard {phone} {isDoorOpen} onpair={() => pair(phone.id)} ongone={() => focusAt(index)} />
           {/each}
         </ul>
       </section>
