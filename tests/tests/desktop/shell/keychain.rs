@@ -2,7 +2,6 @@
 //! over a profile that exists. A computer without a keychain is in `tests/tests/desktop/window.rs`.
 
 use std::fs;
-use std::path::Path;
 use std::time::Duration;
 
 use sealpost_tests::fixtures::desktop::Keychain;
@@ -82,11 +81,7 @@ async fn keys_that_are_damaged_or_gone_start_nothing_anew_and_open_once_they_are
     window.close().unwrap();
 
     // The minute after which only the keychain has the secret is over.
-    let data = stage
-        .desktop
-        .environment()
-        .find(|(name, _)| *name == "XDG_DATA_HOME");
-    let profile = Path::new(data.unwrap().1).join("app.sealpost.desktop/default");
+    let profile = stage.desktop.folder().join("profiles/default");
     fs::remove_file(profile.join("secret.pending")).unwrap();
     let secrets = Secrets::of(&stage.desktop).unwrap();
     let kept = secrets.read_all().unwrap();

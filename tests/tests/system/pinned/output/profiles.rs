@@ -48,12 +48,16 @@ fn profiles(t: &Transcript) {
     fs::set_permissions(&keys, fs::Permissions::from_mode(0o644)).unwrap();
     t.run(&anna, "messages --group 1", &[]);
     fs::set_permissions(&keys, fs::Permissions::from_mode(0o600)).unwrap();
+    // An intact second copy would repair the first.
+    fs::remove_file(profile_file(&anna, "keys.copy")).unwrap();
     fs::write(&keys, "not a key file").unwrap();
     t.run(&anna, "messages --group 1", &[]);
     fs::remove_file(&keys).unwrap();
     t.run(&anna, "messages --group 1", &[]);
     for contents in [r#"{"format":9999}"#, "not JSON"] {
-        fs::write(profile_file(&anna, "profile.json"), contents).unwrap();
+        for file in ["profile.json", "profile.json.copy"] {
+            fs::write(profile_file(&anna, file), contents).unwrap();
+        }
         t.run(&anna, "group list", &[]);
     }
 }
