@@ -67,7 +67,7 @@ describe("the keys that the window uses", () => {
 
   it("are found by this test", () => {
     expect(used).toContain("way-start");
-    expect(tables).toContain("keychain-other-profile");
+    expect(tables).toContain("error-keychain-unusable-damaged");
     expect(chosen).toContain("connection-short-unsupported");
   });
 

@@ -38,10 +38,14 @@
       </p>
     {/each}
     {#if failure}<ErrorText error={failure} />
-    {:else}<p role="status" data-testid="check-result">{t(busy ? "check-working" : isDamaged ? "check-remedy" : "check-fine")}</p>{/if}
+    {:else}<p role="status" data-testid="check-result">
+        {t(busy ? "check-working" : isDamaged ? "check-remedy" : "check-fine")}
+      </p>{/if}
     <div class="row">
       {#if isDamaged}
-        <button type="button" class="button" disabled={busy} onclick={() => check(true)} data-testid="check-set-aside">{t("check-set-aside")}</button>
+        <button type="button" class="button" disabled={busy} onclick={() => check(true)} data-testid="check-set-aside">
+          {t("check-set-aside")}
+        </button>
       {/if}
       <button type="button" class="button" onclick={onclose}>{t("close")}</button>
     </div>

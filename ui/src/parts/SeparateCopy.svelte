@@ -8,7 +8,9 @@
   let isAsking = $state(false);
 </script>
 
-<button type="button" class="button small" onclick={() => (isAsking = true)} data-testid="issue-separate">{t("separate")}</button>
+<button type="button" class="button small" onclick={() => (isAsking = true)} data-testid="issue-separate">
+  {t("separate")}
+</button>
 {#if isAsking}
   <ConfirmDialog
     title={t("separate-title")}
