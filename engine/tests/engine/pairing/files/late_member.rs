@@ -24,6 +24,11 @@ async fn member_that_is_added_to_an_offer_gets_the_files_after_the_relay_deleted
     };
     let sent = transfers.send_with(outgoing, SendOptions::default()).await;
     let position = sent.unwrap().position;
+    // An upload that began after the news would wait for C.
+    until_async("the upload is done", async || {
+        transfers.status(position).await.unwrap().state == State::Done
+    })
+    .await;
     assert_eq!(engine.members().len(), 1);
     let device = Device::new(engine);
     let b = Member {
@@ -32,7 +37,6 @@ async fn member_that_is_added_to_an_offer_gets_the_files_after_the_relay_deleted
         ..b
     };
     b.serve().await;
-    b.until(position, State::Done).await;
     let at_a = a.arrival(1).await;
     a.save(at_a).await;
     a.assert_saved(at_a, b"plan").await;
