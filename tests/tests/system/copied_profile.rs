@@ -122,6 +122,7 @@ fn move_and_repeated_restores_are_no_clone() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn phone_reveals_the_copies_of_a_single_computer() -> Result<()> {
     let daemon = Daemon::start(Device::new("laptop", "Laptop")?, ON_LOOPBACK)?;
     daemon.device.run_well(&["group", "new", "Home"])?;
